@@ -13,7 +13,7 @@ import { PROJECT_ROOT } from '../test/support/project.js';
 import { makeScratch } from '../test/support/scratch.js';
 import { until } from '../test/support/until.js';
 import { usageOf } from './creation/process-usage.js';
-import { cluster, type Manifest, placeOf } from './data.js';
+import { cluster, type Manifest, placeOf, TEAM_SIZE } from './data.js';
 import { atMost, type Row } from './table.js';
 import { rendered } from './throughput-rows.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
@@ -29,21 +29,27 @@ const PROBE_MS = 5_000;
 const BODY = Buffer.alloc(4 << 20);
 const CALLS = { concurrent: 50, each: 200, rounds: 3 };
 const { host } = placeOf(0);
+/** The first application of another namespace. */
+const NEIGHBOR = TEAM_SIZE;
 
 export async function overloadRows(): Promise<readonly Row[]> {
   return [...(await fullProxyRows()), await ownConnectionRow()];
 }
 
-/** Twice the limit of clients start a download and never read it. Then as many open an event stream. */
+/**
+ * Twice the limit of clients start a download and never read it. Then as many open an event stream, and as many
+ * send nothing. Until those last ones come, a new client of another namespace asks for a page without a length.
+ */
 async function fullProxyRows(): Promise<Row[]> {
   const pods = createServer({ keepAliveTimeout: 600_000 }, ({ url }, response) => {
     if (url === '/v0/events') response.setHeader('content-type', 'text/event-stream').write(':\n');
+    else if (url === '/v0/page') response.write('<html>', () => response.end('</html>'));
     else response.end(url === '/v0/large' ? BODY : '');
   });
   await once(pods.listen({ port: POD_PORT, host: '0.0.0.0', backlog: 4_096 }), 'listening');
   const scratch = makeScratch();
   const output = scratch.folder('output');
-  symlinkSync(rendered(cluster(1)), join(output, 'current'));
+  symlinkSync(rendered(cluster(NEIGHBOR + 1)), join(output, 'current'));
   const script = [join(PROJECT_ROOT, 'deploy/chart/files/start-haproxy.sh'), output, join(output, 's'), 'haproxy'];
   const env = { ...process.env, HAPROXY_MEMORY: String(MEMORY_MIB * 2 ** 20) };
   const { pid = 0 } = spawn('sh', script, { env, stdio: 'ignore', detached: true });
@@ -52,17 +58,19 @@ async function fullProxyRows(): Promise<Row[]> {
   try {
     await until(() => isServed(HTTP_PORT, '/v0', connected), 60_000, 'HAProxy');
     const [probes, requests, memory] = [[] as boolean[], [] as boolean[], [] as number[]];
-    const sample = async (): Promise<void> => {
+    const neighbors: boolean[] = [];
+    const sample = async (path: string | undefined): Promise<void> => {
+      if (path !== undefined) neighbors.push(await isServed(HTTP_PORT, '/v0/page', false, placeOf(NEIGHBOR).host));
       probes.push(await isServed(STATUS_PORT, '/healthz', false));
       requests.push(await isServed(HTTP_PORT, '/v0', connected));
     };
-    for (const path of ['/v0/large', '/v0/events']) {
+    for (const path of ['/v0/large', '/v0/events', undefined]) {
       for (let count = 1; count <= 2 * CLIENT_LIMIT; count++) {
         clients.push(slowClient(path));
-        if (count % BATCH === 0) await sample();
+        if (count % BATCH === 0) await sample(path);
       }
       for (const end = performance.now() + HOLD_MS; performance.now() < end; await setTimeout(500)) {
-        await sample();
+        await sample(path);
         memory.push((await usageOf([pid])).all.mib + (await socketMiB()));
       }
     }
@@ -74,6 +82,13 @@ async function fullProxyRows(): Promise<Row[]> {
     return [
       atMost('overload-failed-probes', failed(probes), 0, 'probes', `of ${probes.length}, at ${open} connections`),
       atMost('overload-failed-requests', failed(requests), 0, 'requests', `of ${requests.length}, already connected`),
+      atMost(
+        'overload-failed-neighbor',
+        failed(neighbors),
+        0,
+        'requests',
+        `of ${neighbors.length}, on new connections`,
+      ),
       atMost('overload-memory', share, 100, '% of limit', `processes and socket buffers, of ${MEMORY_MIB} MiB`),
     ];
   } finally {
@@ -85,17 +100,17 @@ async function fullProxyRows(): Promise<Row[]> {
 }
 
 /** Reads the first bytes, so that it notices a refusal. */
-function slowClient(path: string): Socket {
+function slowClient(path: string | undefined): Socket {
   const socket = connect(HTTP_PORT, '127.0.0.1').on('error', String);
   socket.once('data', (data) => (data.includes('HTTP/1.1 200') ? socket.pause() : socket.destroy()));
-  socket.write(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+  if (path !== undefined) socket.write(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
   return socket;
 }
 
-async function isServed(port: number, path: string, agent: Agent | false): Promise<boolean> {
+async function isServed(port: number, path: string, agent: Agent | false, site = host): Promise<boolean> {
   const signal = AbortSignal.timeout(PROBE_MS);
   try {
-    const request = get({ host: '127.0.0.1', port, path, headers: { host }, agent, signal });
+    const request = get({ host: '127.0.0.1', port, path, headers: { host: site }, agent, signal });
     const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
     await once(response.resume(), 'end');
     return response.statusCode === 200;

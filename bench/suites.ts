@@ -196,7 +196,13 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: async () => (await import('./failover-rows.js')).failoverRows(FAILOVER_ROWS),
   },
   overload: {
-    rows: ['overload-failed-probes', 'overload-failed-requests', 'overload-memory', 'http2-own-connection-cpu'],
+    rows: [
+      'overload-failed-probes',
+      'overload-failed-requests',
+      'overload-failed-neighbor',
+      'overload-memory',
+      'http2-own-connection-cpu',
+    ],
     isolated: true,
     run: async () => (await import('./overload-rows.js')).overloadRows(),
   },

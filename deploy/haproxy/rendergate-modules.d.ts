@@ -62,6 +62,7 @@ declare module 'rendergate' {
     backend(record: TrafficBackend): void;
     canary(record: RoutePlace & { service: string; when: string }): void;
     fault(record: TrafficFault): void;
+    reservation(record: { host: string; namespaces?: string[] | undefined }): void;
   }
 
   interface TrafficListener {
@@ -99,6 +100,7 @@ declare module 'rendergate' {
     isExpected?: boolean | undefined;
     isRequired?: boolean | undefined;
     isShadowed?: boolean | undefined;
+    skipsReservedHosts?: boolean | undefined;
   }
 
   interface TrafficBackend {

@@ -315,6 +315,18 @@ spec:
       requires: [gateways]
       fieldSelector: metadata.name=rendergate-gateways
       ignoreFields: ["$.metadata.annotations", "$.metadata.labels"]
+    # The rendered records of the objects that use a host as delegates. See features/host-ownership/delegates.ts.
+    hostDelegates:
+      apiVersion: v1
+      kind: ConfigMap
+      resource: configmaps
+      whenAnySetting: [hostOwnership]
+      optional: true
+      absentIfForbidden: {}
+      renderedIn: host-delegates.yaml
+      labelSelector: hosts.rendergate.dev/delegate
+      indexBy: ["$.metadata.name"]
+      ignoreFields: ["$.metadata.annotations"]
     # For publishService. Every served Ingress reads that Service, so fields that hold no address are ignored.
     services:
       apiVersion: v1
@@ -381,6 +393,7 @@ spec:
     external-auth-tls: { templateFile: features/external-auth/external-auth-tls.eta }
     backend-fixed-responses: { templateFile: features/fixed-responses/backend-fixed-responses.eta }
     backend-forwarded-for: { templateFile: features/headers/backend-forwarded-for.eta }
+    frontend-reserved-hosts: { templateFile: features/host-ownership/frontend-reserved-hosts.eta }
     backend-https: { templateFile: features/https/backend-https.eta }
     backend-mirroring: { templateFile: features/mirror/backend-mirroring.eta }
     mirror-frontend: { templateFile: features/mirror/mirror-frontend.eta }
@@ -399,6 +412,7 @@ spec:
     # The parts that every backend can have.
     backend-status: { templateFile: proxy/status.eta }
     backend-grpc-status: { templateFile: proxy/grpc-status.eta }
+    backend-destination: { templateFile: proxy/destination.eta }
     backend-servers: { templateFile: proxy/servers.eta }
     # The end of haproxy.cfg: everything below the frontends.
     backend-sections: { templateFile: proxy/backend-sections.eta }
@@ -410,6 +424,7 @@ spec:
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
     frontend-settings: { templateFile: settings/frontend.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }
+    connection-share: { templateFile: settings/connection-share.eta }
     log-requests: { templateFile: logs/requests.eta }
     log-connections: { templateFile: logs/connections.eta }
     log-reasons: { templateFile: logs/reasons.eta }
@@ -450,6 +465,42 @@ spec:
       templateFile: host-ownership/report.eta
       consumes: [host-claims, host-wildcards]
       effects: [publishValue, recordEvent]
+    host-delegates:
+      sources: [ingresses, listenersets, httproutes, grpcroutes, tlsroutes]
+      whenAnySetting: [hostOwnership]
+      group: host-delegates
+      kind: resources
+      templateFile: host-ownership/delegates.eta
+      consumes: [host-claims, host-wildcards]
+    reserved-hosts:
+      sources: [ingressclasses, gatewayclasses, ingresses, listenersets, httproutes, grpcroutes, tlsroutes]
+      whenAnySetting: [hostOwnership]
+      group: reserved-hosts
+      kind: map
+      templateFile: host-ownership/reserved-hosts.eta
+      consumes: [host-claims, host-wildcards]
+      effects: [declareTraffic]
+    reserved-wildcards:
+      sources: [ingressclasses, gatewayclasses, ingresses, listenersets, httproutes, grpcroutes, tlsroutes]
+      whenAnySetting: [hostOwnership]
+      group: reserved-wildcards
+      kind: map
+      templateFile: host-ownership/reserved-wildcards.eta
+      consumes: [host-claims, host-wildcards]
+    external-names:
+      sources: [services]
+      group: external-names
+      kind: text
+      whenAnyPathExists: ["$.spec.externalName"]
+      templateFile: backend/external-names.eta
+      effects: [publishValue]
+    cluster-addresses:
+      sources: [services, endpointslices]
+      whenAnySetting: [destinations]
+      group: cluster-addresses
+      kind: text
+      templateFile: backend/cluster-addresses.eta
+      effects: [publishValue]
     ingress:
       sources: [ingresses]
       group: routing
@@ -490,6 +541,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
       templateFile: ingress/canary-map.eta
       consumes: [routing]
+      optionalConsumes: [cluster-addresses]
       effects: [recordEvent, declareTraffic]
     backends:
       sources: [ingresses]
@@ -497,6 +549,7 @@ spec:
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routing]
+      optionalConsumes: [cluster-addresses]
       effects: [backendPlan, recordEvent, declareTraffic]
     passthrough:
       sources: [ingresses]
@@ -526,6 +579,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
       templateFile: proxy/passthrough-backends.eta
       consumes: [routing, passthrough]
+      optionalConsumes: [cluster-addresses]
       effects: [recordEvent, declareTraffic]
     crt-list:
       sources: [ingresses]
@@ -595,6 +649,7 @@ spec:
       kind: crtList
       templateFile: gateway/merge.eta
       consumes: [routing]
+      optionalConsumes: [host-claims, host-wildcards]
       effects: [publishValue, declareTraffic]
     gateway-plan:
       sources: [gateways]
@@ -652,6 +707,7 @@ spec:
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routes, gateways]
+      optionalConsumes: [cluster-addresses]
       effects: [backendPlan, recordEvent, declareTraffic]
     # In the group of Gateways, which every route reads.
     backend-tls:
@@ -684,7 +740,7 @@ spec:
       group: gateway-listener-map
       kind: map
       templateFile: gateway/listener-map.eta
-      consumes: [gateways]
+      consumes: [gateways, gateway-listeners]
       optionalConsumes: [listener-sets]
     httproute-index:
       sources: [httproutes, grpcroutes]
@@ -742,6 +798,7 @@ spec:
       kind: haproxy
       templateFile: streams/backends.eta
       consumes: [routes]
+      optionalConsumes: [cluster-addresses]
       effects: [backendPlan, recordEvent, declareTraffic]
     tcp-backends:
       sources: [services]
@@ -749,6 +806,7 @@ spec:
       group: tcp-backends
       kind: haproxy
       templateFile: tcp/backends.eta
+      optionalConsumes: [cluster-addresses]
       effects: [recordEvent, declareTraffic]
     ingress-log-names:
       sources: [ingresses]
@@ -776,12 +834,16 @@ spec:
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('gateway-listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
     streams.map: { kind: map, requires: [gateways], template: "<%~ group('stream-map') %>" }
+    reserved-hosts.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-hosts') %>" }
+    reserved-wildcards.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-wildcards') %>" }
+    host-delegates.yaml: { kind: resources, whenAnySetting: [hostOwnership], template: "<%~ group('host-delegates') %>" }
     log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics, tracing], templateFile: logs/names.map.eta }
     tracing.json: { kind: text, whenAnySetting: [tracing], templateFile: logs/tracing.json.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, onlyIfReferenced: true, templateFile: features/error-pages/error-pages.lua }
     external-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/external-auth/check.lua }
+    external-name.lua: { kind: text, onlyIfReferenced: true, templateFile: backend/external-name.lua }
     mirror.lua: { kind: text, onlyIfReferenced: true, templateFile: features/mirror/mirror.lua }
     basic-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/basic-auth/basic-auth.lua }
     client-hello.lua: { kind: text, onlyIfReferenced: true, templateFile: features/passthrough/client-hello.lua }
@@ -795,6 +857,7 @@ spec:
   apply:
     kinds:
       - { apiVersion: v1, kind: Service, resource: services, requires: [gateways], isolateFailures: true }
+      - { apiVersion: v1, kind: ConfigMap, resource: configmaps, whenAnySetting: [hostOwnership], isolateFailures: true }
 
   check: { scope: change, timeout: 10s, concurrency: 2 }
 
@@ -833,6 +896,9 @@ spec:
     # Keeps namespaces off each other's hosts. first: the first namespace to serve a host owns it, unless it is granted.
     # grants: only granted hosts are served. See docs/guides/host-ownership.md.
     hostOwnership: {} # { mode: first, grants: { "*.shop.example.com": [shop] }, solverNamespaces: [certificates] }
+    # Where ExternalName Services and hand-made EndpointSlices can lead. requireGrants: into another namespace only with a
+    # ReferenceGrant. See docs/reference/backends.md#destinations.
+    destinations: {} # { requireGrants: true, deniedNetworks: [10.96.0.0/12], exemptNetworks: [169.254.20.10] }
     # Enables the annotation ssl-passthrough. While an Ingress uses it, all other HTTPS connections take one more hop.
     allowSslPassthrough: true
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.

@@ -155,9 +155,6 @@ spec:
                       fieldSelector:
                         type: string
                         nullable: true
-                      enabled:
-                        type: boolean
-                        nullable: true
                       absentIfForbidden:
                         type: object
                         properties:
@@ -165,6 +162,9 @@ spec:
                             type: string
                             nullable: true
                         x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
+                      enabled:
+                        type: boolean
                         nullable: true
                       review:
                         type: boolean
@@ -305,6 +305,22 @@ spec:
                       fieldSelector:
                         type: string
                         nullable: true
+                      absentIfForbidden:
+                        type: object
+                        properties:
+                          unlessApplied:
+                            type: string
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
+                      whenAnySetting:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
+                      renderedIn:
+                        type: string
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     nullable: true
                 modules:
@@ -314,6 +330,9 @@ spec:
                     type: object
                     properties:
                       code:
+                        type: string
+                        nullable: true
+                      compressedCode:
                         type: string
                         nullable: true
                       file:
@@ -601,6 +620,10 @@ spec:
                             pattern: ^[a-z][a-z0-9]{0,62}$
                             type: string
                           requires:
+                            type: array
+                            items:
+                              type: string
+                          whenAnySetting:
                             type: array
                             items:
                               type: string

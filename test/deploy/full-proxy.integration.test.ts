@@ -13,7 +13,7 @@ import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { renderChecked } from './cluster.js';
-import { gateway, gatewayClass } from './gateway-objects.js';
+import { gateway, gatewayClass, httpRoute, prefixRule } from './gateway-objects.js';
 import { LiveSite } from './live-site.js';
 import { send } from './site.js';
 
@@ -51,10 +51,12 @@ describe('start-haproxy.sh', () => {
 });
 
 describe('a proxy with little memory', () => {
-  const [CLIENTS, NAMESPACE, DOWNLOADS] = [30, 15, 4];
+  const [CLIENTS, NAMESPACE, DOWNLOADS] = [30, 15, 8];
+  const BLOG = { headers: { host: 'blog.test' } };
   const sockets: { destroy(): unknown }[] = [];
   let site: LiveSite;
   let tcpPort: number;
+  let routePort: number;
 
   const web = createServer({ maxHeaderSize: 65_536 }, ({ url }, response) => {
     if (url === '/events') response.setHeader('content-type', 'text/event-stream');
@@ -72,17 +74,23 @@ describe('a proxy with little memory', () => {
 
   beforeAll(async () => {
     site = await LiveSite.create();
-    [tcpPort = 0] = await freePorts(1);
+    [tcpPort = 0, routePort = 0] = await freePorts(2);
+    const webPort = await listen(web);
     const [api, ...apiEndpoints] = service('shop', 'api', await listen(grpc));
     const objects = [
       ingressClass,
       gatewayClass,
-      ...service('shop', 'web', await listen(web)),
+      ...['shop', 'blog'].flatMap((namespace) => service(namespace, 'web', webPort)),
+      ingress('blog', 'web', { rules: [rule('blog.test', ['Prefix', '/', 'web'])] }),
+      httpRoute('shop', 'web', { hostnames: ['web.test'], rules: [prefixRule('/', 'web')] }),
       ...service('shop', 'db', await listen(database)),
       { ...api, spec: { ports: [{ name: 'http', port: 80, appProtocol: 'kubernetes.io/h2c' }] } },
       ...apiEndpoints,
       ingress('shop', 'web', { rules: ['web', 'api'].map((name) => rule(`${name}.test`, ['Prefix', '/', name])) }),
-      gateway('shop', 'edge', [{ name: 'tcp', protocol: 'TCP', port: site.ports.gateway }]),
+      gateway('shop', 'edge', [
+        { name: 'tcp', protocol: 'TCP', port: site.ports.gateway },
+        { name: 'http', protocol: 'HTTP', port: routePort },
+      ]),
       {
         apiVersion: 'gateway.networking.k8s.io/v1',
         kind: 'TCPRoute',
@@ -92,7 +100,7 @@ describe('a proxy with little memory', () => {
     ];
     await site.start(await site.render(objects, { tcpServices: { [tcpPort]: 'shop/db:80' } }), {
       RENDERGATE_MAXCONN: String((CLIENTS * 4) / 3),
-      HAPROXY_MEMORY: String(DOWNLOADS * 950_000),
+      HAPROXY_MEMORY: String(DOWNLOADS * 920_000),
     });
   }, 60_000);
 
@@ -104,10 +112,13 @@ describe('a proxy with little memory', () => {
   });
 
   /** The status, or 0 if the connection is closed. The connection stays open. */
-  async function statusOf(path: string, agent = new Agent({ keepAlive: true }), method = 'GET'): Promise<number> {
+  async function statusOf(path: string, agent = new Agent({ keepAlive: true }), options = {}): Promise<number> {
     sockets.push(agent);
     const headers = { host: 'web.test' };
-    const request = get({ host: '127.0.0.1', port: site.ports.http, path, method, agent, headers }).on('error', String);
+    const request = get({ host: '127.0.0.1', port: site.ports.http, path, agent, headers, ...options }).on(
+      'error',
+      String,
+    );
     const [response] = (await once(request, 'response').catch(() => [])) as [IncomingMessage?];
     response?.on('error', String).resume();
     if (response && path === '/') await once(response, 'end');
@@ -124,7 +135,7 @@ describe('a proxy with little memory', () => {
     const connected = new Agent({ keepAlive: true });
     const statuses = [await statusOf('/', connected)];
     for (const length of [CLIENTS - 1, CLIENTS])
-      statuses.push(...(await Promise.all(Array.from({ length }, () => statusOf('/events')))));
+      statuses.push(...(await Promise.all(Array.from({ length }, () => statusOf('/')))));
 
     expect(statuses).toEqual([...Array<number>(CLIENTS).fill(200), ...Array<number>(CLIENTS).fill(0)]);
     expect((await send({ host: 'pod', path: '/healthz' }, site.ports.status)).status).toBe(200);
@@ -138,12 +149,37 @@ describe('a proxy with little memory', () => {
     expect(await statusOf('/large', connected[0])).toBe(200);
 
     expect(await statusOf('/large')).toBe(503);
-    const others = [await statusOf('/'), await statusOf('/events'), await statusOf('/large', undefined, 'POST')];
+    const others = [
+      await statusOf('/'),
+      await statusOf('/events'),
+      await statusOf('/large', undefined, { method: 'POST' }),
+    ];
     expect(others).toEqual([200, 200, 200]);
+
+    expect(await statusOf('/large', undefined, { port: routePort })).toBe(503);
+    expect(await statusOf('/large', undefined, BLOG)).toBe(200);
 
     web.closeAllConnections();
     await until(async () => (await statusOf('/large')) === 200, WAIT_MS, 'a download');
   });
+
+  it.each(['an Ingress', 'a route'])(
+    'keeps connections for other namespaces from the streams of %s, from HAProxy 3.0 on',
+    async (kind) => {
+      const isSupported = !/^Version: 2\./m.test(await site.ask('@1 show info'));
+      const options = kind === 'a route' ? { port: routePort } : {};
+      const connected = new Agent({ keepAlive: true });
+      await statusOf('/', connected, options);
+      const statuses = [];
+      while (statuses.length < CLIENTS + 5) statuses.push(await statusOf('/events', undefined, options));
+
+      expect(statuses.filter((status) => status === 200).length).toBeGreaterThanOrEqual(0.8 * CLIENTS);
+      expect(statuses.at(-1)).toBe(isSupported ? 503 : 0);
+      expect(await statusOf('/', connected, options)).toBe(200);
+      if (isSupported) await until(async () => (await connections()) < CLIENTS, WAIT_MS, 'closed connections');
+      expect(await statusOf('/events', undefined, BLOG)).toBe(isSupported ? 200 : 0);
+    },
+  );
 
   it("counts a namespace's TCP services and TCPRoutes together", async () => {
     for (let count = 0; count < NAMESPACE; count++)

@@ -476,6 +476,20 @@ spec:
       ignoreFields:
         - $.metadata.annotations
         - $.metadata.labels
+    hostDelegates:
+      apiVersion: v1
+      kind: ConfigMap
+      resource: configmaps
+      whenAnySetting:
+        - hostOwnership
+      optional: true
+      absentIfForbidden: {}
+      renderedIn: host-delegates.yaml
+      labelSelector: hosts.rendergate.dev/delegate
+      indexBy:
+        - $.metadata.name
+      ignoreFields:
+        - $.metadata.annotations
     services:
       apiVersion: v1
       kind: Service
@@ -543,6 +557,73 @@ spec:
       effects:
         - publishValue
         - recordEvent
+    host-delegates:
+      sources:
+        - ingresses
+        - listenersets
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+      whenAnySetting:
+        - hostOwnership
+      group: host-delegates
+      kind: resources
+      consumes:
+        - host-claims
+        - host-wildcards
+    reserved-hosts:
+      sources:
+        - ingressclasses
+        - gatewayclasses
+        - ingresses
+        - listenersets
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+      whenAnySetting:
+        - hostOwnership
+      group: reserved-hosts
+      kind: map
+      consumes:
+        - host-claims
+        - host-wildcards
+      effects:
+        - declareTraffic
+    reserved-wildcards:
+      sources:
+        - ingressclasses
+        - gatewayclasses
+        - ingresses
+        - listenersets
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+      whenAnySetting:
+        - hostOwnership
+      group: reserved-wildcards
+      kind: map
+      consumes:
+        - host-claims
+        - host-wildcards
+    external-names:
+      sources:
+        - services
+      group: external-names
+      kind: text
+      whenAnyPathExists:
+        - $.spec.externalName
+      effects:
+        - publishValue
+    cluster-addresses:
+      sources:
+        - services
+        - endpointslices
+      whenAnySetting:
+        - destinations
+      group: cluster-addresses
+      kind: text
+      effects:
+        - publishValue
     ingress:
       sources:
         - ingresses
@@ -597,6 +678,8 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
       consumes:
         - routing
+      optionalConsumes:
+        - cluster-addresses
       effects:
         - recordEvent
         - declareTraffic
@@ -607,6 +690,8 @@ spec:
       kind: haproxy
       consumes:
         - routing
+      optionalConsumes:
+        - cluster-addresses
       effects:
         - backendPlan
         - recordEvent
@@ -646,6 +731,8 @@ spec:
       consumes:
         - routing
         - passthrough
+      optionalConsumes:
+        - cluster-addresses
       effects:
         - recordEvent
         - declareTraffic
@@ -750,6 +837,9 @@ spec:
       kind: crtList
       consumes:
         - routing
+      optionalConsumes:
+        - host-claims
+        - host-wildcards
       effects:
         - publishValue
         - declareTraffic
@@ -856,6 +946,8 @@ spec:
       consumes:
         - routes
         - gateways
+      optionalConsumes:
+        - cluster-addresses
       effects:
         - backendPlan
         - recordEvent
@@ -912,6 +1004,7 @@ spec:
       kind: map
       consumes:
         - gateways
+        - gateway-listeners
       optionalConsumes:
         - listener-sets
     httproute-index:
@@ -1009,6 +1102,8 @@ spec:
       kind: haproxy
       consumes:
         - routes
+      optionalConsumes:
+        - cluster-addresses
       effects:
         - backendPlan
         - recordEvent
@@ -1020,6 +1115,8 @@ spec:
         - tcpServices
       group: tcp-backends
       kind: haproxy
+      optionalConsumes:
+        - cluster-addresses
       effects:
         - recordEvent
         - declareTraffic
@@ -1076,6 +1173,18 @@ spec:
       kind: map
       requires:
         - gateways
+    reserved-hosts.map:
+      kind: map
+      whenAnySetting:
+        - hostOwnership
+    reserved-wildcards.map:
+      kind: map
+      whenAnySetting:
+        - hostOwnership
+    host-delegates.yaml:
+      kind: resources
+      whenAnySetting:
+        - hostOwnership
     log-names.map:
       kind: map
       whenAnySetting:
@@ -1099,6 +1208,9 @@ spec:
       kind: text
       onlyIfReferenced: true
     external-auth.lua:
+      kind: text
+      onlyIfReferenced: true
+    external-name.lua:
       kind: text
       onlyIfReferenced: true
     mirror.lua:
@@ -1154,6 +1266,12 @@ spec:
         requires:
           - gateways
         isolateFailures: true
+      - apiVersion: v1
+        kind: ConfigMap
+        resource: configmaps
+        whenAnySetting:
+          - hostOwnership
+        isolateFailures: true
   check:
     scope: change
     timeout: 10s
@@ -1174,6 +1292,7 @@ spec:
     deferClientCertificateErrors: false
     sharedClientCas: []
     hostOwnership: {}
+    destinations: {}
     allowSslPassthrough: true
     bind:
       http:

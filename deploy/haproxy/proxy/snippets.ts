@@ -9,7 +9,9 @@ export interface Snippets extends FeatureSnippets {
   'extra-backend': { name: string; object: KubernetesObject; service: Target | undefined };
   'backend-status': { status: 403 | 500; isGrpc?: true | undefined };
   'backend-grpc-status': { code: number; message: string; condition?: LogFormat };
+  'backend-destination': { upstreams: Upstream[] };
   'backend-servers': Upstream;
+  'connection-share': { namespace: LogFormat; isHttp?: boolean };
   'backend-sections': undefined;
   'log-requests': undefined;
   'log-connections': { frontend: 'streams' | 'passthrough' | 'tcp-services' };

@@ -1,6 +1,7 @@
 // The limits that keep a full proxy healthy. Pods with different resources load one configuration, so start-haproxy.sh
 // passes each Pod's limits in environment variables. See docs/guides/sizing.md#connections.
 import { type SafeText, text } from 'rendergate';
+import { namespaceOfBackend } from '../common/backend-names.js';
 import type { ExtraContext } from '../common/settings.js';
 import { directiveLines } from './directives.js';
 
@@ -14,6 +15,12 @@ const DOWNLOAD_BUFFERS = 3;
 const DOWNLOAD_SOCKET_BYTES = 300 * 1024;
 /** The kernel doubles this. Left to itself, it can receive megabytes from the server for each slow client. */
 const SERVER_RECEIVE_BYTES = 128 * 1024;
+
+/**
+ * A namespace can use this many times as much of a shared limit as is still free. So one alone gets 80%, and the next
+ * 80% of the rest. Switches divide their buffers in this way, under the name "dynamic threshold".
+ */
+export const SHARE_FACTOR = 4;
 
 /** A line of `global` that sets the connection limit, or from which HAProxy derives it. */
 const FILE_LIMIT = /^\s*(maxconn|ulimit-n|fd-hard-limit)\b/m;
@@ -51,7 +58,8 @@ export function limitLines(extraContext: ExtraContext, ownLines: string, bufferS
     'set-var proc.max_clients': (isDerived || 'maxconn' in maxconnWithReserve(extraContext)) && clients,
     // For the TCP services, TLSRoutes and TCPRoutes of one namespace.
     'set-var proc.max_per_namespace': `${clients},div(2)`,
-    'set-var proc.max_downloads': isDerived && `int(${MEMORY}),div(2),div(${downloadBytes})`,
+    // For all namespaces. One alone gets the downloads that fit in half of the memory.
+    'set-var proc.max_downloads': isDerived && `int(${MEMORY}),div(2),div(${downloadBytes}),mul(5),div(4)`,
   });
   const maxconn = text`.if defined(RENDERGATE_MAXCONN)
   maxconn "\${RENDERGATE_MAXCONN}"
@@ -78,19 +86,40 @@ export function connectionLimitRules(): SafeText {
 `;
 }
 
+/** From HAProxy 3.0 on, the shares have stick counters of their own. They follow those of the features and the operator. */
+export function stickCounters(
+  ownLines: string,
+): Record<'allDownloads' | 'downloads' | 'connections' | 'count', number> {
+  const first = Math.max(3, numberIn(ownLines, 'tune.stick-counters') ?? 0);
+  return { allDownloads: first, downloads: first + 1, connections: first + 2, count: first + 3 };
+}
+
 /**
  * For an HTTP frontend. Only responses to GET are refused, because a client can repeat those. Event streams are idle most
- * of the time. A connection with a client certificate already uses sc2.
+ * of the time. Before HAProxy 3.0, a download takes the counters that client certificates (sc2), basic authentication
+ * (sc1) and rate limits (sc0) leave. If none is left for its namespace, it is judged by the number of all downloads.
+ * No rule subtracts from a negative number, for which HAProxy 2.6.12 sees an overflow.
  */
-export function downloadLimitRules(): SafeText {
-  return text`  # A large response holds buffers while its client is slow. Connected clients can exceed the limit by a quarter.
+export function downloadLimitRules(ownLines: string): SafeText {
+  const { allDownloads, downloads } = stickCounters(ownLines);
+  return text`  # A large response holds buffers while its client is slow. Connected clients get a larger share.
   acl is_light res.hdr_val(content-length) -m int le 65536
   acl is_light res.hdr(content-type) -m beg text/event-stream
-  http-response set-var(res.download) int(0) if !is_light { method GET } { status 200 206 }
-  http-response track-sc1 var(res.download) table downloads if { var(res.download) -m found } { sc2_tracked }
-  http-response track-sc2 var(res.download) table downloads
-  acl has_many_downloads var(res.download),table_conn_cur(downloads),sub(proc.max_downloads) gt 0
-  acl has_most_downloads var(res.download),table_conn_cur(downloads),mul(4),div(5),sub(proc.max_downloads) gt 0
-  http-response deny deny_status 503 if has_many_downloads { http_first_req } || has_most_downloads
+  http-response set-var(res.namespace) ${namespaceOfBackend(text`be_name`)} if !is_light { method GET } { status 200 206 }
+  acl is_download var(res.namespace) -m found
+.if version_atleast(3.0)
+  http-response track-sc${allDownloads} str(*) table downloads if is_download
+  http-response track-sc${downloads} var(res.namespace) table downloads
+.else
+  http-response track-sc1 str(*) table downloads if is_download { sc2_tracked }
+  http-response track-sc2 str(*) table downloads if is_download
+  http-response set-var(res.namespace) str(*) if is_download { sc0_tracked } { sc1_tracked }
+  http-response track-sc1 var(res.namespace) table downloads if is_download { sc0_tracked }
+  http-response track-sc0 var(res.namespace) table downloads
+.endif
+  acl has_share str(*),table_conn_cur(downloads),neg,add(proc.max_downloads),add(1),mul(${SHARE_FACTOR}),set-var(res.share) -m found
+  acl exceeds_share var(res.namespace),table_conn_cur(downloads),sub(res.share) gt 0
+  acl exceeds_twice var(res.namespace),table_conn_cur(downloads),div(2),sub(res.share) gt 0
+  http-response deny deny_status 503 if is_download has_share exceeds_share { http_first_req } || exceeds_twice
 `;
 }

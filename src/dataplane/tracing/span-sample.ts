@@ -21,6 +21,11 @@ export function parseSpanSample(message: string): SpanSample | undefined {
   return Object.fromEntries(SPAN_FIELDS.map((name, at) => [name, values[at]])) as SpanSample;
 }
 
+/** A backend's name is [PURPOSE:]NAMESPACE_OBJECT... */
+export function namespaceOf({ backend }: SpanSample): string {
+  return /^(?:[^:_]*:)?([^_]*)/.exec(backend)?.[1] ?? '';
+}
+
 /**
  * Follows OpenTelemetry's conventions for HTTP server spans.
  * @param route NAMESPACE/KIND/NAME/SERVICE NAMESPACE/SERVICE, if the backend has an object.

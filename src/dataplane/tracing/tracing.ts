@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import type { Logger } from 'pino';
 import { Counter, type Registry } from 'prom-client';
 import { SUFFIXES, TRACING_FILE } from '../../config/shipped-contract.js';
+import { FairQueue } from '../../util/fair-queue.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { BackendNames } from '../route-metrics/backend-names.js';
 import { receiveMessages } from '../route-metrics/ring-messages.js';
 import type { Destination, SpanExporter } from './span-exporter.js';
-import { parseSpanSample, type SpanSample } from './span-sample.js';
+import { namespaceOf, parseSpanSample, type SpanSample } from './span-sample.js';
 
 const FLUSH_MS = 250;
 /** This process also updates HAProxy, and spans must not take its CPU. */
@@ -20,7 +21,8 @@ export class Tracing {
   readonly #names: BackendNames;
   readonly #spans: Counter<'result'>;
   readonly #logged = new LogDeduplicator();
-  readonly #received: SpanSample[] = [];
+  #received = new FairQueue(MAX_SPANS_PER_FLUSH, namespaceOf);
+  #count = 0;
   /** The text of the destination that is in use. */
   #destination: string | undefined;
   #exporter: SpanExporter | undefined;
@@ -81,16 +83,19 @@ export class Tracing {
   }
 
   #receive(message: string): void {
-    if (this.#received.length >= MAX_SPANS_PER_FLUSH) return this.#spans.inc({ result: 'dropped' });
     const sample = parseSpanSample(message);
-    if (sample !== undefined && this.#received.push(sample) === 1)
-      setTimeout(() => this.#enqueue(() => this.#flush()), FLUSH_MS).unref();
+    if (sample === undefined) return;
+    if (this.#received.size === 0) setTimeout(() => this.#enqueue(() => this.#flush()), FLUSH_MS).unref();
+    if (this.#received.add(String(this.#count++), sample)) this.#spans.inc({ result: 'dropped' });
   }
 
   /** The names are read first, because a backend may be newer than the last read. */
   async #flush(): Promise<void> {
-    if (this.#received.length > 0) await this.#names.refresh();
-    for (const sample of this.#received.splice(0)) {
+    if (this.#received.size > 0) await this.#names.refresh();
+    // The exporter may have room for only the first ones.
+    const samples = this.#received.inTurns();
+    this.#received = new FairQueue(MAX_SPANS_PER_FLUSH, namespaceOf);
+    for (const sample of samples) {
       const isQueued = this.#exporter?.add(sample, this.#names.routeOf(sample.backend)) === true;
       if (!isQueued) this.#spans.inc({ result: 'dropped' });
     }

@@ -2,7 +2,7 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 export type Manifest = { readonly [key: string]: Json };
 
 /** Ingresses of one team. */
-const TEAM_SIZE = 10;
+export const TEAM_SIZE = 10;
 const ENDPOINTS = 3;
 const INGRESSES = 'networking.k8s.io/v1';
 

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { FairQueue } from '../../../src/cluster/status/fair-queue.js';
+import { FairQueue } from '../../src/util/fair-queue.js';
 
 it('drops the oldest entry of the owner with the most', () => {
   const queue = new FairQueue<string>(3, (owner) => owner);
@@ -10,4 +10,10 @@ it('drops the oldest entry of the owner with the most', () => {
   queue.delete('b3');
   expect([queue.add('d1', 'd'), queue.add('e1', 'e')]).toEqual([false, true]);
   expect([...queue].map(([key]) => key)).toEqual(['c1', 'd1', 'e1']);
+});
+
+it('lets the owners take turns', () => {
+  const queue = new FairQueue<string>(9, (value) => value.charAt(0));
+  for (const key of ['a1', 'a2', 'a3', 'b1', 'c1', 'b2']) queue.add(key, key);
+  expect(queue.inTurns()).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3']);
 });

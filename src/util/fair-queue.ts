@@ -39,6 +39,14 @@ export class FairQueue<Value> implements Iterable<[string, Value]> {
     if (keys?.size === 0) this.#keysByOwner.delete(owner);
   }
 
+  /** The oldest value of each owner, then the second of each, and so on. */
+  inTurns(): Value[] {
+    const turns: Value[][] = [];
+    for (const keys of this.#keysByOwner.values())
+      [...keys].forEach((key, turn) => (turns[turn] ??= []).push(this.#entries.get(key) as Value));
+    return turns.flat();
+  }
+
   /** Oldest first. */
   [Symbol.iterator](): Iterator<[string, Value]> {
     return this.#entries.entries();
