@@ -81,7 +81,7 @@ export class Installation {
 
   /** Writes the RenderConfig: the shipped one in this run's network, with `settings` in its `extraContext`. */
   configure(settings: Settings): void {
-    const { proxy, dns } = this.network;
+    const { proxy, dns, range } = this.network;
     // Nothing listens there, and a missing collector must not affect a request.
     const tracing = { endpoint: `http://${proxy}:4318`, samplePercent: 50, propagateUnsampled: true };
     const extraContext = {
@@ -89,6 +89,7 @@ export class Installation {
       status: { bind: `${proxy}:${PORTS.status}` },
       gateway: { bindAddresses: [proxy], podPorts: GATEWAY_PORTS, service: { selector: { app: 'haproxy' } } },
       nameservers: [`127.0.0.1:${dns.port}`],
+      destinations: { exemptNetworks: [range] },
       nbthread: 1,
       ...(this.options.telemetry === true && { tracing, jsonAccessLog: true, routeMetrics: true }),
       ...settings,

@@ -3,7 +3,7 @@ import { backendRef, gateway, gatewayClass, namespaceObject, referenceGrant } fr
 import { ingressClass, secret, tlsSecret } from '../support/objects.js';
 import { type Keys, UPSTREAM_NAME } from './keys.js';
 import { type Pod, PORTS } from './network.js';
-import { endpointSlice, HOSTILE, route, service, SHARED_GATEWAY, site, times } from './objects.js';
+import { endpointSlice, HOSTILE, route, service, SHARED_GATEWAY, site, times, withTerminating } from './objects.js';
 
 /** Services with Pods. `marker` gets a new Pod with every change, which shows when the change is published. */
 export const SERVICES = ['shop/web', 'shop/next', 'shop/api', 'blog/v1', 'blog/v2', 'marker/web'] as const;
@@ -13,6 +13,13 @@ export type ServiceName = (typeof SERVICES)[number];
 export const HOSTILE_LISTENERS = ['evil-0', 'evil-1', 'evil-2'] as const;
 export const CREDENTIALS = { authorization: `Basic ${btoa('staff:password')}` };
 const PASSWORD_FILE = 'staff:$1$abcdefgh$G//4keteveJp0qb8z2DxG/';
+
+const RELEASES: readonly Record<string, string>[] = [
+  {},
+  { 'body-size-max': '50m' },
+  { 'body-size-max': '50m', 'enable-cors': 'true' },
+  { 'request-headers': 'X-Release: 3', 'rate-limit-rps': '10000' },
+];
 
 /** What the innocent tenants change, besides their Pods. */
 export interface Choices {
@@ -27,6 +34,8 @@ export interface Choices {
   readonly gatewayRevision: number;
   /** Whether blog has one more Service, Secret, Ingress and HTTPRoute. */
   readonly hasPreview: boolean;
+  /** Decides the limits and headers of www.shop.test. None of them restricts access. */
+  readonly release: number;
 }
 
 export const INITIAL_CHOICES: Choices = {
@@ -37,10 +46,13 @@ export const INITIAL_CHOICES: Choices = {
   movingHost: 'old.shop.test',
   gatewayRevision: 0,
   hasPreview: false,
+  release: 0,
 };
 
 export interface State extends Choices {
   readonly pods: Readonly<Record<ServiceName, readonly Pod[]>>;
+  /** The replaced Pods that their EndpointSlices still list as serving. */
+  readonly terminating: Readonly<Partial<Record<ServiceName, readonly Pod[]>>>;
 }
 
 /** What does not change during a run. */
@@ -62,7 +74,7 @@ export interface Site {
   readonly pods: readonly Pod[];
   /** Only the allowed client may get an answer. It has an allowed address, a password and a certificate. */
   readonly isRestricted?: boolean;
-  /** It gets an access rule while all its Pods are replaced, so it may answer 503 until the reload. */
+  /** It gets an access rule while all its Pods stop serving, so it may answer 503 until the reload. */
   readonly mayBeHeld?: boolean;
 }
 
@@ -94,16 +106,17 @@ export function sitesOf(state: State, { external }: Fixtures): Site[] {
 }
 
 /** What holds while one state replaces another: either may answer. A site that only one of them has is left out. */
-export function sitesBetween(before: readonly Site[], after: readonly Site[]): Site[] {
+export function sitesBetween(before: readonly Site[], after: readonly Site[], { terminating }: State): Site[] {
+  const serving = Object.values(terminating).flat();
   return after.flatMap((next) => {
     const old = before.find((one) => urlOf(one) === urlOf(next));
     if (old === undefined) return [];
+    const hasOldPod = old.pods.some((pod) => next.pods.includes(pod) || serving.includes(pod));
     return {
       ...next,
       pods: [...new Set([...old.pods, ...next.pods])],
       isRestricted: old.isRestricted === true && next.isRestricted === true,
-      mayBeHeld:
-        old.isRestricted !== true && next.isRestricted === true && !old.pods.some((pod) => next.pods.includes(pod)),
+      mayBeHeld: old.isRestricted !== true && next.isRestricted === true && !hasOldPod,
       ...(next.certificates && { certificates: [...(old.certificates ?? []), ...next.certificates] }),
     };
   });
@@ -124,7 +137,12 @@ export function urlOf({
 
 /** The marker's EndpointSlice is last. */
 export function objectsOf(state: State, fixtures: Fixtures): object[] {
-  const addresses = (name: ServiceName): string[] => state.pods[name].map(({ address }) => address);
+  const addresses = (pods: readonly Pod[] = []): string[] => pods.map(({ address }) => address);
+  const sliceOf = (name: ServiceName): object =>
+    withTerminating(
+      endpointSlice(name, addresses(state.pods[name]), name === 'shop/api' ? PORTS.tlsPod : PORTS.pod),
+      addresses(state.terminating[name]),
+    );
   return [
     ingressClass,
     gatewayClass,
@@ -136,7 +154,7 @@ export function objectsOf(state: State, fixtures: Fixtures): object[] {
     ...shop(state, fixtures),
     ...blog(state, fixtures),
     site('marker/web', 'marker.test', 'web'),
-    ...SERVICES.map((name) => endpointSlice(name, addresses(name), name === 'shop/api' ? PORTS.tlsPod : PORTS.pod)),
+    ...SERVICES.map(sliceOf),
   ];
 }
 
@@ -183,7 +201,7 @@ function shop(state: State, { keys, allowedClient }: Fixtures): object[] {
     referenceGrant('shop', 'edge', { kind: 'Gateway', namespace: 'edge' }, { kind: 'Secret' }),
     service('shop/scaled-to-zero'),
     service('shop/external', { type: 'ExternalName', externalName: 'external.test' }),
-    site('shop/www', 'www.shop.test', 'web', {}, 'tls'),
+    site('shop/www', 'www.shop.test', 'web', RELEASES[state.release % RELEASES.length], 'tls'),
     site('shop/admin', 'admin.shop.test', 'web', allowList),
     site('shop/staff', 'staff.shop.test', 'web', { 'auth-secret': 'staff' }),
     site('shop/news', 'news.shop.test', 'web', state.isNewsRestricted ? allowList : {}),

@@ -26,6 +26,8 @@ export class Network {
   readonly proxy: string;
   readonly allowedClient: string;
   readonly excludedClient: string;
+  /** A proxy in front of HAProxy, which passes the requests of both clients on. */
+  readonly frontProxy: string;
   /** The Pod that answers at each address. */
   readonly #pods = new Map<string, Pod>();
   /** Pods that have left their Service and still answer, oldest first. */
@@ -45,6 +47,7 @@ export class Network {
     this.proxy = `${prefix}.0.1`;
     this.allowedClient = `${prefix}.0.2`;
     this.excludedClient = `${prefix}.0.3`;
+    this.frontProxy = `${prefix}.0.4`;
     this.#servers = [lock];
   }
 

@@ -53,6 +53,13 @@ export function endpointSlice(title: string, addresses: readonly string[], port:
   };
 }
 
+/** Adds endpoints that are terminating and still serve. */
+export function withTerminating(slice: object, addresses: readonly string[]): object {
+  const conditions = { ready: false, serving: true, terminating: true };
+  const added = addresses.map((address) => ({ addresses: [address], conditions }));
+  return { ...slice, endpoints: [...(slice as { endpoints: object[] }).endpoints, ...added] };
+}
+
 /** An Ingress that sends `PATH` of one host to a Service. The annotations have no prefix. */
 export function site(title: string, host: string, to: string, annotations: Annotations = {}, secretName = ''): object {
   const { namespace, name } = metadataOf(title);

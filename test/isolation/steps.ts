@@ -1,5 +1,5 @@
 import { backendRef } from '../deploy/gateway-objects.js';
-import { tlsSecret } from '../support/objects.js';
+import { ingress, rule, tlsSecret } from '../support/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { application, FAULT_KINDS, type FaultKind } from './faulty-objects.js';
 import type { HostileObjects } from './hostile-objects.js';
@@ -7,7 +7,7 @@ import { REFUSED_BY_HAPROXY } from './hostile-values.js';
 import { unusablePairs } from './keys.js';
 import { largeObjects, manySourceRanges } from './large-objects.js';
 import { type Choices, HOSTILE_LISTENERS, SERVICES } from './model.js';
-import { annotated, type Annotations, HOSTILE, route, service, site, times } from './objects.js';
+import { annotated, type Annotations, HOSTILE, PATH, route, service, site, times } from './objects.js';
 import { Violation } from './violation.js';
 import type { Change, World } from './world.js';
 
@@ -57,6 +57,7 @@ export const STEPS = {
   renew: { weight: 30, run: renew },
   edit: { weight: 70, run: edit },
   'pending-reload': { weight: 20, run: rollDuringPendingReload },
+  release: { weight: 20, run: release },
   'idle-clients': { weight: 20, run: rollAfterReload },
   restart: { weight: 4, run: restart },
   'refused-setting': { weight: 2, run: refuseSetting },
@@ -197,6 +198,18 @@ async function rollDuringPendingReload(context: Context): Promise<void> {
   const focus = ['canary.shop.test', 'external.shop.test'];
   await causeReload(context, { focus });
   await causeReload(context, { focus, roll: { 'shop/next': 1 + context.random.int(2), 'blog/v1': 1 } });
+}
+
+/** Each change replaces all Pods while its reload waits for the interval, and must lose no request. */
+async function release(context: Context): Promise<void> {
+  const { world, newName } = context;
+  const change = { focus: ['www.shop.test', 'news.shop.test'], roll: { 'shop/web': 1 } };
+  await causeReload(context, { choices: { isNewsRestricted: false } });
+  await causeReload(context, { ...change, choices: { release: world.choices.release + 1 } });
+  const rules = [rule('www.shop.test', ['Prefix', `${PATH}/admin`, 'app'])];
+  await world.store([ingress(HOSTILE, newName(), { rules }, { 'allow-source-range': '192.0.2.0/24' })]);
+  await causeReload(context, change);
+  await causeReload(context, { ...change, drains: true, choices: { isNewsRestricted: true } });
 }
 
 async function rollAfterReload(context: Context): Promise<void> {

@@ -1,6 +1,7 @@
 export type Property =
   | 'routing'
   | 'access'
+  | 'ownership'
   | 'admission'
   | 'publishing'
   | 'reloads'

@@ -39,6 +39,8 @@ export interface Change {
   readonly choices?: Partial<Choices>;
   /** The new number of Pods of these Services. All of their Pods are replaced. */
   readonly roll?: Partial<Record<ServiceName, number>>;
+  /** The replaced Pods go on serving while they terminate. */
+  readonly drains?: boolean;
   /** The Runtime API can make the whole change. */
   readonly needsNoReload?: boolean;
   /** All faults are known, so no check that publishing waits for may find one again. */
@@ -94,7 +96,7 @@ export class World {
     this.#vault = await network.startPod(`${HOSTILE}/vault`);
     this.#fixtures = { keys, listeners: this.options.listeners, allowedClient: network.allowedClient, external };
     const pods = await this.#startPods(Object.fromEntries(model.SERVICES.map((name) => [name, 1])));
-    this.#state = { ...model.INITIAL_CHOICES, pods: pods as State['pods'] };
+    this.#state = { ...model.INITIAL_CHOICES, pods: pods as State['pods'], terminating: {} };
     installation.store.put(...model.objectsOf(this.#state, this.#fixtures), ...this.#initialHostileObjects());
     await installation.start();
     traffic.checkGatewayService(installation);
@@ -147,11 +149,13 @@ export class World {
     const { installation, traffic } = this;
     const [before, start] = [this.#state, this.#counters];
     const pods = { ...before.pods, ...(await this.#startPods({ ...change.roll, 'marker/web': 1 })) };
-    const after = { ...before, ...change.choices, pods };
+    const drained = change.drains === true ? model.SERVICES.filter((name) => change.roll?.[name]) : [];
+    const terminating = Object.fromEntries(drained.map((name) => [name, before.pods[name]]));
+    const after = { ...before, ...change.choices, pods, terminating };
     const bound = this.#hasNewSuspects ? CHECK_BOUNDS.contested : CHECK_BOUNDS.quiet;
     const logged = installation.server.log.lines.length;
     this.trace.push(`  publish ${JSON.stringify(change)}`);
-    const sites = model.sitesBetween(this.#sites(), model.sitesOf(after, this.#fixtures));
+    const sites = model.sitesBetween(this.#sites(), model.sitesOf(after, this.#fixtures), after);
     this.#counters = await traffic.during(sites, change.focus ?? [], async () => {
       await this.#write(before, after);
       await this.#markerServed(after, start, bound);

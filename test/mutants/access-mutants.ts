@@ -7,6 +7,7 @@ export interface AccessMutant extends Mutant {
 
 const SHIPPED = 'deploy/haproxy';
 const HEADERS = `${SHIPPED}/backend/trusted-headers.ts`;
+const OWNERSHIP = `${SHIPPED}/features/host-ownership`;
 const REMOVED = `${SHIPPED}/policy/removed-headers.ts`;
 
 /** A server without an address and port gets those that the client connected to. */
@@ -92,6 +93,55 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     replace: 'ruleOf(instance, requested.policy,',
     message: /inherited client certificates/,
     seed: 32,
+  },
+  {
+    what: 'access: paths: a denial does not see what follows a semicolon',
+    file: `${SHIPPED}/features/fixed-responses/backend-fixed-responses.eta`,
+    find: 'hasOtherReadings(response) ?',
+    replace: 'false ?',
+    message: /a denied extension/,
+  },
+  {
+    what: 'access: addresses: an IPv6 range admits IPv4 clients',
+    file: `${SHIPPED}/common/ip-address.ts`,
+    find: 'return includesIpv4 ?',
+    replace: 'return false ?',
+    message: /excluded by source ranges/,
+  },
+  {
+    what: 'access: ownership: a wildcard serves a host of another namespace',
+    file: `${OWNERSHIP}/frontend-reserved-hosts.eta`,
+    find: 'if is_reserved !may_serve_host',
+    replace: 'if FALSE',
+    message: /not that of its wildcard/,
+  },
+  {
+    what: "access: ownership: a wildcard listener takes a host from its owner's routes",
+    file: `${SHIPPED}/gateway/kept-hosts.ts`,
+    find: 'if (!holder) continue;',
+    replace: 'if (true) continue;',
+    message: /a permitted client/,
+  },
+  {
+    what: 'access: ownership: a delegate serves paths that are not delegated',
+    file: `${OWNERSHIP}/permission.ts`,
+    find: 'path.toLowerCase().startsWith(prefix)',
+    replace: 'true',
+    message: /the path is not delegated/,
+  },
+  {
+    what: 'access: headers: an empty copy hides a header from a condition',
+    file: `${SHIPPED}/features/nginx-snippets/backend-snippet-test.eta`,
+    find: '(?!host$)',
+    replace: '(?!)',
+    also: [
+      {
+        file: `${SHIPPED}/features/nginx-snippets/backend-snippet-test.eta`,
+        find: 'decidesAccess && copies',
+        replace: 'false',
+      },
+    ],
+    message: /a condition on a header/,
   },
   {
     what: "access: headers: a variable has the client's ssl-client-subject-dn",

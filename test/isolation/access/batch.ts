@@ -10,13 +10,16 @@ import { endpointSlice, keyOf, service, site } from '../objects.js';
 import type { Tally } from '../tally.js';
 import type { Coverage } from './coverage.js';
 import type { AccessKeys, Identity } from './keys.js';
-import { COMPATIBLE_CLASS, gatewayOf } from './manifests.js';
+import { COMPATIBLE_CLASS, gatewayOf, grantsOf } from './manifests.js';
 import { Pods } from './pods.js';
+import type { Settings } from './settings.js';
 import { GRACE_MS, Timeline } from './timeline.js';
 import { type Finding, Trial } from './trial.js';
 
 /** The pause between the waves of requests that are sent until the reload has ended. */
 const WAVE_MS = 1_500;
+
+const UNCHECKED = { 'enable-global-auth': 'false' };
 
 export interface BatchOptions extends InstallationOptions {
   readonly rounds: number;
@@ -48,6 +51,7 @@ export class Batch {
     this.#trials = seeds.map((seed) => new Trial(seed, around));
   }
 
+  /** The seeds must have the same settings. */
   static async open(seeds: readonly number[], options: BatchOptions): Promise<Batch> {
     return new Batch(await Network.open(), seeds, options);
   }
@@ -80,9 +84,14 @@ export class Batch {
 
   async #start(): Promise<void> {
     const { installation, network } = this;
+    const { hasOwnership, hasGlobalAuth, hasTrustedProxy, others } = this.#trials[0]?.state.settings as Settings;
+    const grants = Object.fromEntries(this.#trials.flatMap(({ state }) => grantsOf(state)));
     installation.configure({
+      ...others,
+      ...(hasOwnership && { hostOwnership: { mode: 'first', grants } }),
+      ...(hasGlobalAuth && { externalAuth: { global: { url: await this.#startAuthService(), timeout: '30s' } } }),
+      ...(hasTrustedProxy && { trustedProxies: [network.frontProxy] }),
       configBackend: true,
-      externalAuth: { exemptNetworks: [network.range] },
       global: { maxconn: 500 + 50 * this.#trials.length },
     });
     installation.store.put(ingressClass, compatibleClassNamed(COMPATIBLE_CLASS), gatewayClass, service('marker/web'));
@@ -90,6 +99,13 @@ export class Batch {
     await installation.start();
     this.#markApplied();
     await this.#all((trial) => trial.probeAll());
+  }
+
+  /** Returns its URL. */
+  async #startAuthService(): Promise<string> {
+    const ignore = (): void => undefined;
+    const observer = { name: 'global/auth', isAuthService: true, onRequest: ignore, onOtherData: ignore };
+    return `http://${await this.#pods.start(observer.name, () => observer)}:${PORTS.pod}/check`;
   }
 
   /** Stores the next step of every history, and waits until the endpoints that were written after it are served. */
@@ -115,7 +131,7 @@ export class Batch {
     const annotations = { 'timeout-server': `${60 + this.#timeline.stored}s` };
     if (forcesReload) store.put(site('marker/reload', 'reload.test', 'web', annotations));
     const marker = await this.network.startPod('marker/web');
-    store.put(site('marker/web', 'marker.test', 'web'), endpointSlice('marker/web', [marker.address]));
+    store.put(site('marker/web', 'marker.test', 'web', UNCHECKED), endpointSlice('marker/web', [marker.address]));
     store.flush();
     return marker.name;
   }

@@ -6,6 +6,10 @@ import { Batch, type BatchOptions } from './batch.js';
 import { Coverage } from './coverage.js';
 import { BLOCK } from './history.js';
 import { makeAccessKeys } from './keys.js';
+import { variantOf } from './settings.js';
+
+/** In a campaign of this length, every pair of features has to serve requests on one host. */
+const LONG_CAMPAIGN = 2_000;
 
 export interface AccessOptions extends CampaignOptions {
   readonly batchSize: number;
@@ -23,16 +27,24 @@ export async function runAccessCampaign(options: AccessOptions): Promise<Tally> 
   await Promise.all(
     times(jobs, async () => {
       while (seeds.length > 0 && (keepGoing === true || tally.count('violations') === 0))
-        await runBatch(seeds.splice(0, batchSize), shared);
+        await runBatch(takeBatch(seeds, batchSize), shared);
     }),
   );
   if (histories - seeds.length < BLOCK) return tally;
   console.log(String(coverage));
-  if (coverage.unserved().length > 0) {
+  const gaps = [...coverage.unserved(), ...(histories - seeds.length >= LONG_CAMPAIGN ? coverage.rareGaps() : [])];
+  if (gaps.length > 0) {
     tally.add('violations');
-    options.onViolation(`VIOLATION of coverage: no route served a request with ${coverage.unserved().join(', ')}`);
+    options.onViolation(`VIOLATION of coverage: no route served a request with ${gaps.join(', ')}`);
   }
   return tally;
+}
+
+/** Removes the first seed from the list, together with the next ones that have its settings. */
+function takeBatch(seeds: number[], size: number): number[] {
+  const batch = seeds.filter((seed) => variantOf(seed) === variantOf(seeds[0] ?? 0)).slice(0, size);
+  for (const seed of batch) seeds.splice(seeds.indexOf(seed), 1);
+  return batch;
 }
 
 async function runBatch(seeds: readonly number[], options: AccessOptions & BatchOptions): Promise<void> {
@@ -42,12 +54,13 @@ async function runBatch(seeds: readonly number[], options: AccessOptions & Batch
   const replay = (seed: number | undefined, count: number): string =>
     `npm run isolation -- --scenario access --seed ${seed} --histories ${count} --rounds ${options.rounds}` +
     (options.telemetry === true ? ' --telemetry' : '');
+  const replayBatch = replay(seeds[0], (seeds.at(-1) ?? 0) - (seeds[0] ?? 0) + 1);
   const heading = (): string => (installation.hasCrashed ? 'CRASH with a violation' : 'VIOLATION');
   try {
     await batch.run();
     tally.add('histories', seeds.length - new Set(batch.findings.map(({ seed }) => seed)).size);
   } catch (error) {
-    const details = `Replay: ${replay(seeds[0], seeds.length)}\nThe logs end with:\n${installation.logs()}`;
+    const details = `Replay: ${replayBatch}\nThe logs end with:\n${installation.logs()}`;
     if (!(error instanceof Violation)) throw new Error(`the test failed. ${details}`, { cause: error });
     tally.add('violations');
     onViolation(`${heading()} of ${error.property} in a batch: ${error.message}\n${details}`);
@@ -55,7 +68,7 @@ async function runBatch(seeds: readonly number[], options: AccessOptions & Batch
     for (const { property, seed, message, details } of batch.findings) {
       if (options.only?.test(message) === false) continue;
       tally.add('violations');
-      const hints = `Replay: ${replay(seed, 1)}\nWith its batch: ${replay(seeds[0], seeds.length)}`;
+      const hints = `Replay: ${replay(seed, 1)}\nWith its batch: ${replayBatch}`;
       onViolation(`${heading()} of ${property} in history ${seed}: ${message}\n${hints}\n${details}\n`);
     }
     batch.close();

@@ -1,4 +1,4 @@
-import { FEATURES } from './features.js';
+import { FEATURES, ROWS } from './features.js';
 import { protocolOf } from './manifests.js';
 import type { Peer } from './rules.js';
 import type { Role, Route, State } from './state.js';
@@ -23,6 +23,7 @@ export function missingPairs(sets: Iterable<ReadonlySet<string>>): string[] {
 export class Coverage {
   /** The features that were served together, on one host in one state. */
   readonly #served = new Map<State, Set<string>>();
+  readonly #onHttpRoutes = new Set<string>();
 
   add(state: State, route: Route, role: Role, entry: Peer['entry'], isPassedThrough: boolean): void {
     if (role === 'auth') return;
@@ -35,10 +36,19 @@ export class Coverage {
     const served = this.#served.get(state) ?? new Set();
     this.#served.set(state, served);
     for (const name of features) served.add(name);
+    if (route.kind === 'HTTPRoute') for (const name of features) this.#onHttpRoutes.add(name);
   }
 
   unserved(): string[] {
     return FEATURES.filter((name) => this.#hosts(name) === 0);
+  }
+
+  /** The pairs that were never served together, and the annotations that no HTTPRoute was served with. */
+  rareGaps(): string[] {
+    const unused = [...ROWS.values()].filter(
+      ({ name, appliesToRoutes, isNginxOnly }) => appliesToRoutes && !isNginxOnly && !this.#onHttpRoutes.has(name),
+    );
+    return [...missingPairs(this.#served.values()), ...unused.map(({ name }) => `${name} on an HTTPRoute`)];
   }
 
   toString(): string {

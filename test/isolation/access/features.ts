@@ -5,7 +5,7 @@ import type { Random } from '../../fuzz/random.js';
 import { UPSTREAM_NAME } from '../keys.js';
 import { PORTS } from '../network.js';
 import { aliasOf, type Bit, FORGED_ADDRESS, has, LISTENERS, other, REDIRECT_HOST, SECRET_PATH } from './state.js';
-import { detour, hostOf, namespaceOf, type Route, type State } from './state.js';
+import { DELEGATED_PATHS, detour, hostOf, namespaceOf, OUTSIDER, type Route, type State } from './state.js';
 
 export const ROWS = new Map(ALL_ROWS.map((row) => [row.name, row]));
 export const FILTER_TYPES = Object.keys(loadModule<{ allFilters(): object }>('policy/filter-table').allFilters());
@@ -34,7 +34,7 @@ const EXAMPLES = `
   auth-signin-redirect-param auth-tls-error-page auth-tls-pass-certificate-to-upstream auth-tls-verify-depth auth-type
   body-length-required body-size-max canary canary-by-cookie canary-by-header canary-by-header-pattern
   canary-by-header-value config-backend cors-allow-credentials cors-allow-headers cors-allow-methods cors-allow-origin
-  cors-expose-headers cors-max-age enable-cors enable-global-auth force-ssl-redirect from-to-www-redirect hsts
+  cors-expose-headers cors-max-age enable-cors force-ssl-redirect from-to-www-redirect hsts
   limit-connections limit-exempt-source-range load-balance permanent-redirect-code proxy-buffer-size
   proxy-cookie-domain proxy-cookie-path proxy-headers proxy-read-timeout proxy-redirect-from proxy-redirect-to
   proxy-send-timeout proxy-ssl-server-name proxy-ssl-verify rate-limit-burst-multiplier response-headers
@@ -44,12 +44,20 @@ const EXAMPLES = `
   use-regex x-forwarded-prefix endpoint-max-connections health-check-host health-check-interval health-check-path
   slow-start satisfy`;
 
-const DENIAL = `location ${SECRET_PATH} { deny all; }`;
+const SCRIPTS = String.raw`\.php$`;
+const DENIAL = `location ${SECRET_PATH} { deny all; } location ~* ${SCRIPTS} { deny all; }`;
+
+export const RANGES = ['allow-source-range', 'deny-source-range'];
+export const RULES = [...RANGES, 'auth-secret', 'auth-url', 'deny-paths', 'fixed-responses'];
 
 export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => string>> = {
   ...Object.fromEntries(EXAMPLES.trim().split(/\s+/).map(exampleOf)),
   'allow-source-range': ({ route, clients }) =>
-    [FORGED_ADDRESS, ...(has(route, 'deny-source-range') ? Object.values(clients) : [clients[route.address]])].join(),
+    [
+      FORGED_ADDRESS,
+      '::/0',
+      ...(has(route, 'deny-source-range') ? Object.values(clients) : [clients[route.address]]),
+    ].join(),
   'deny-source-range': ({ route, clients }) => clients[other(route.address)],
   'auth-secret': () => 'users',
   'auth-secret-type': ({ random }) => random.pick(['auth-file', 'auth-map']),
@@ -69,18 +77,21 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
   },
   'proxy-ssl-secret': () => 'upstream',
   'proxy-ssl-name': () => UPSTREAM_NAME,
+  'enable-global-auth': () => 'false',
   'canary-weight': () => '50',
   'canary-weight-total': () => '120',
   'custom-http-errors': () => '404',
   'default-backend': ({ route }) => `${route.name}-errors`,
-  'delegate-hosts': ({ state, route }) => `${hostOf(state)}/pub=${namespaceOf(state, other(route.tenant))}`,
-  'deny-paths': ({ random }) => random.pick([SECRET_PATH, `regex:^${SECRET_PATH}(/|$)`]),
+  'delegate-hosts': ({ state, route }) =>
+    DELEGATED_PATHS.map((path) => `${hostOf(state)}${path}=${namespaceOf(state, route.tenant === 0 ? 1 : 0)}`).join(),
+  'deny-paths': ({ random }) => `${random.pick([SECRET_PATH, `regex:^${SECRET_PATH}(/|$)`])}\nregex:${SCRIPTS}`,
   'fixed-responses': ({ route }) => `${SECRET_PATH} ${route.fixedStatus} text/plain nothing here`,
   'configuration-snippet': ({ route, clients }) => {
     const client = clients[route.address];
     const rules = {
       allow: `allow ${FORGED_ADDRESS}; allow ${client}; deny all;`,
-      if: `set $known 0; if ($remote_addr = ${client}) { set $known 1; } if ($known != 1) { return 403; }`,
+      if: `set $known 0; if ($remote_addr = ${client}) { set $known 1; } if ($known != 1) { return 403; }
+if ($http_x_internal) { return 403; }`,
       rewrite: `rewrite ^${detour(route)}(/.*) $1 last;`,
     };
     return `proxy_set_header X-Tenant shop;\nproxy_set_header X-Role "";\n${rules[route.snippetRule]}`;
@@ -177,6 +188,7 @@ export function withNeeds(features: readonly string[]): string[] {
 export function canAdd(route: Route, feature: string): boolean {
   const all = withNeeds([...route.features, feature]);
   return (
+    (route.tenant !== OUTSIDER || RULES.includes(feature)) &&
     all.every((name) => route.isCompatible || ROWS.get(name)?.isNginxOnly !== true) &&
     !CONFLICTS.some((pair) => pair.every((pattern) => all.some((name) => pattern.test(name))))
   );

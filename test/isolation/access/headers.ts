@@ -35,6 +35,8 @@ export function forgery(state: State, route: Route, delivery: Delivery): string 
     // ingress-nginx passes the client's X-Forwarded-For on under this name.
     if (name === 'x-original-forwarded-for') return setsProxyHeaders && value.includes(FORGED);
     if (name === 'x-scheme' && setsProxyHeaders) return value.includes(FORGED);
+    // A trusted proxy's list starts with what its client has claimed.
+    if (name === 'x-forwarded-for' && delivery.peer.isProxied === true) return false;
     if (spelling === 'x-forwarded-for' || spelling === 'x-real-ip') return value !== delivery.from;
     if (!value.includes(FORGED) && !value.includes(FORGED_ADDRESS)) return false;
     return (dropsPunctuation && /[_.]/.test(spelling)) || isTrusted(state, route, delivery, name);

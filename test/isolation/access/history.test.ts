@@ -20,6 +20,7 @@ const fixtures = {
   keys: { site: pair, pod: pair, cas: [authority, authority] },
   clients: ['127.0.0.2', '127.0.0.3'],
   addressOf: () => '127.0.0.4',
+  clusterIpOf: () => '127.0.0.5',
 };
 
 /** What the manifests of a state contain, under the names of the product's tables. */
@@ -40,7 +41,8 @@ function featuresIn(state) {
 }
 
 describe('the generator of the access scenario', () => {
-  const hosts = times(BLOCK, (at) => featuresIn(historyOf(at + 1, 0)[0].state));
+  const states = times(BLOCK, (at) => historyOf(at + 1, 0)[0].state);
+  const hosts = states.map(featuresIn);
 
   it.each([
     ['annotation', [...ROWS.keys()], ANNOTATION_VALUES, 'auth-url'],
@@ -58,6 +60,18 @@ describe('the generator of the access scenario', () => {
   it('puts every pair of features on one host with the default seeds', () => {
     expect(missingPairs(hosts)).toEqual([]);
     expect(missingPairs(hosts.slice(0, BLOCK / 2))).not.toEqual([]);
+  });
+
+  it('puts every annotation that applies to routes on an HTTPRoute with the default seeds', () => {
+    const routes = states.flatMap((state) => state.routes).filter(({ kind }) => kind === 'HTTPRoute');
+    const used = new Set(routes.flatMap(({ features }) => features));
+    const rows = [...ROWS.values()].filter(({ appliesToRoutes, isNginxOnly }) => appliesToRoutes && !isNginxOnly);
+    expect(rows.length).toBeGreaterThan(30);
+    expect(rows.map(({ name }) => name).filter((name) => !used.has(name))).toEqual([]);
+  });
+
+  it.each(['hasOwnership', 'hasGlobalAuth', 'hasTrustedProxy'])('has %s in half of the default seeds', (setting) => {
+    expect(states.filter(({ settings }) => settings[setting])).toHaveLength(BLOCK / 2);
   });
 
   it('makes the same history from the same seed', () => {

@@ -1,9 +1,10 @@
 // Generates the states of a history from its seed alone.
 import { Random } from '../../fuzz/random.js';
 import { times } from '../objects.js';
-import { canAdd, FEATURES, FILTER_TYPES, ROUTES, withNeeds } from './features.js';
-import { type Bit, has, isIngress, isStream, LISTENERS, other, SNIPPET_RULES } from './state.js';
-import type { Path, Route, State, Tenant } from './state.js';
+import { canAdd, FEATURES, FILTER_TYPES, RANGES, ROUTES, ROWS, RULES, withNeeds } from './features.js';
+import { settingsOf } from './settings.js';
+import { type Bit, has, isIngress, isStream, LISTENERS, other, OUTSIDER, SNIPPET_RULES } from './state.js';
+import type { Path, Route, State, Tenant, TenantIndex } from './state.js';
 
 const ORDER = 7;
 /** Every pair of features meets in this many histories, counted from the seed 1. */
@@ -16,8 +17,6 @@ export interface Step {
   readonly touched: readonly string[];
 }
 
-const RANGES = ['allow-source-range', 'deny-source-range'];
-const RULES = [...RANGES, 'auth-secret', 'auth-url', 'deny-paths', 'fixed-responses'];
 /** The features that decide access, paths or headers. They are added more often than the pairs alone need. */
 const FREQUENT: Readonly<Record<string, readonly string[]>> = {
   Ingress: [
@@ -76,7 +75,8 @@ class Author {
   constructor(seed: number) {
     this.#random = new Random(seed);
     const tenant = (): Tenant => ({ caSecret: 0, ca: this.#bit(), user: 0 });
-    this.#state = { seed, tenants: [tenant(), tenant()], routes: [], ports: [], gatewayCa: 0 };
+    const tenants = [tenant(), tenant(), tenant()] as const;
+    this.#state = { seed, settings: settingsOf(seed), tenants, routes: [], ports: [], gatewayCa: 0 };
   }
 
   start(): Step {
@@ -84,6 +84,7 @@ class Author {
     const kinds = [...times(3, () => 'Ingress'), ...times(1 + random.int(2), () => 'HTTPRoute')];
     const routes = kinds.map((kind) => this.#newRoute({ kind }));
     for (const feature of random.shuffled(requiredFeatures(this.#state.seed))) this.#place(routes, feature);
+    if (random.chance(70)) routes.push(this.#outsidersRoute());
     const ports = [
       ...[LISTENERS.http, LISTENERS.https, ...random.some([LISTENERS.mutualTls], 30)],
       ...routes.flatMap(({ port }) => port ?? []),
@@ -146,9 +147,9 @@ class Author {
 
   /** All histories do only this, because the reload for any other change would end the old connections anyway. */
   switchCas(): Step {
-    const [first, second] = this.#state.tenants;
+    const [first, second, outsider] = this.#state.tenants;
     const switched = (one: Tenant): Tenant => ({ ...one, caSecret: other(one.caSecret), ca: other(one.ca) });
-    this.#state = { ...this.#state, tenants: [switched(first), switched(second)] };
+    this.#state = { ...this.#state, tenants: [switched(first), switched(second), outsider] };
     const routes = this.#state.routes.filter((route) => has(route, 'auth-tls-secret'));
     return this.#step('auth-tls-secret names the other Secret', routes);
   }
@@ -160,7 +161,9 @@ class Author {
         routes.push(this.#newRoute(shape));
       return;
     }
-    const kind = FILTER_TYPES.includes(feature) ? 'HTTPRoute' : 'Ingress';
+    const row = ROWS.get(feature);
+    const prefersRoute = row?.appliesToRoutes === true && !row.isNginxOnly && this.#random.chance(50);
+    const kind = prefersRoute || FILTER_TYPES.includes(feature) ? 'HTTPRoute' : 'Ingress';
     const fitting = routes.filter((route) => route.kind === kind && canAdd(route, feature));
     const route = this.#random.pick(fitting) ?? this.#newRoute({ kind }, kind === 'Ingress');
     routes[fitting.length === 0 ? routes.length : routes.indexOf(route)] = this.#with(route, feature);
@@ -181,6 +184,17 @@ class Author {
       rollouts: 0,
     } as const;
     return { ...route, snippetRule: new Random(route.variant).pick(SNIPPET_RULES) };
+  }
+
+  /** Without host ownership, a wildcard listener takes the host from the Gateway's, as the standard says. */
+  #outsidersRoute(): Route {
+    const onGateway = [{ kind: 'Ingress' }, { kind: 'HTTPRoute' }, { kind: 'TLSRoute', port: LISTENERS.tls }];
+    const onListenerSet = [
+      { kind: 'HTTPRoute', hasListener: true },
+      { kind: 'TLSRoute', port: LISTENERS.https },
+    ];
+    const shape = this.#random.pick([...onGateway, ...(this.#state.settings.hasOwnership ? onListenerSet : [])]);
+    return { ...this.#newRoute(shape, false), tenant: OUTSIDER };
   }
 
   #paths(kind: string): Path[] {
@@ -204,27 +218,27 @@ class Author {
   #withFlaw(route: Route): Route {
     if (route.flaw !== undefined) return { ...route, flaw: undefined };
     if (route.isCompatible) return { ...this.#with(route, 'server-snippet'), flaw: 'unknown directive' };
-    return { ...route, flaw: this.#random.pick(['invalid range', 'foreign annotation'] as const) };
+    return { ...route, flaw: this.#random.pick(['invalid range', 'foreign annotation', 'foreign policy'] as const) };
   }
 
-  #changeCredentials(index: Bit): Step {
+  #changeCredentials(index: TenantIndex): Step {
     const tenant = this.#state.tenants[index];
     const [what, edit] = this.#random.pick<[string, Partial<Tenant>]>([
       ['has another user', { user: other(tenant.user) }],
       ['replaces the CA in its Secret', { ca: other(tenant.ca) }],
       ['names the other CA Secret', { ca: other(tenant.ca), caSecret: other(tenant.caSecret) }],
     ]);
-    const tenants = this.#state.tenants.with(index, { ...tenant, ...edit }) as [Tenant, Tenant];
+    const tenants = this.#state.tenants.with(index, { ...tenant, ...edit }) as [Tenant, Tenant, Tenant];
     this.#state = { ...this.#state, tenants };
     const affected = this.#state.routes.filter(
       (one) => one.tenant === index && has(one, 'auth-secret', 'auth-tls-secret'),
     );
-    return this.#step(`tenant ${'ab'[index]} ${what}`, affected);
+    return this.#step(`tenant ${'abc'[index]} ${what}`, affected);
   }
 
   /** Passthrough needs the oldest Ingress, and no access rule in its siblings. */
   #passIngress(): Step | undefined {
-    const [oldest, ...rest] = this.#state.routes.filter(isIngress);
+    const [oldest, ...rest] = this.#state.routes.filter((one) => isIngress(one) && one.tenant !== OUTSIDER);
     if (oldest === undefined) return undefined;
     this.#delete(
       '',

@@ -6,8 +6,9 @@ import { PORTS } from '../network.js';
 import { annotated, type Annotations, endpointSlice, service } from '../objects.js';
 import { ANNOTATION_VALUES, type Context, FILTER_SETTINGS, ROWS } from './features.js';
 import type { AccessKeys } from './keys.js';
-import { aliasOf, has, hostOf, isIngress, isStream, LISTENERS, namespaceOf, other, pathsOf } from './state.js';
-import { type Bit, type Role, rolesOf, type Route, type State, USERS, usesRegex } from './state.js';
+import { aliasOf, declaredHostOf, has, hostOf, isIngress, isStream, LISTENERS, namespaceOf } from './state.js';
+import { needsOptOut, other, OUTSIDER, ownersOf, pathsOf, rolesOf, USERS, usesRegex, wildcardOf } from './state.js';
+import type { Role, Route, State, TenantIndex } from './state.js';
 
 export const COMPATIBLE_CLASS = 'nginx';
 const GATEWAY = 'edge';
@@ -19,24 +20,36 @@ export interface Fixtures {
   readonly clients: Context['clients'];
   /** The address of the route's Pod with this role. */
   addressOf(route: Route, role: Role): string;
+  clusterIpOf(route: Route, role: Role): string;
 }
 
 export function gatewayOf(state: State): string {
   return `${namespaceOf(state, 0)}/${GATEWAY}`;
 }
 
+/** The entries of `hostOwnership.grants`. */
+export function grantsOf(state: State): [host: string, namespaces: string[]][] {
+  const owners = ownersOf(state).map((tenant) => namespaceOf(state, tenant));
+  const hosts = [hostOf(state), aliasOf(state), `www.${hostOf(state)}`];
+  return [
+    [wildcardOf(state), [namespaceOf(state, OUTSIDER)]],
+    ...hosts.map((host): [string, string[]] => [host, owners]),
+  ];
+}
+
 export function manifestsOf(state: State, fixtures: Fixtures): object[] {
   return [
-    ...([0, 1] as const).flatMap((tenant) => tenantObjects(state, tenant, fixtures.keys)),
+    ...([0, 1, OUTSIDER] as const).flatMap((tenant) => tenantObjects(state, tenant, fixtures.keys)),
     gatewayObject(state),
     ...state.routes.flatMap((route) => [
       ...serviceObjects(state, route, fixtures),
       ...routeObjects(state, route, fixtures),
+      ...(route.flaw === 'foreign policy' ? [foreignPolicy(state, route)] : []),
     ]),
   ];
 }
 
-function tenantObjects(state: State, tenant: Bit, { site, pod, cas }: AccessKeys): object[] {
+function tenantObjects(state: State, tenant: TenantIndex, { site, pod, cas }: AccessKeys): object[] {
   const namespace = namespaceOf(state, tenant);
   const { ca, caSecret, user } = state.tenants[tenant];
   const users = [USERS[user], 'guessed'];
@@ -67,17 +80,31 @@ function gatewayObject(state: State): object {
   });
   const validation = { caCertificateRefs: [{ group: '', kind: 'Secret', name: `gateway-ca-${state.gatewayCa}` }] };
   const frontend = { default: {}, perPort: [{ port: LISTENERS.mutualTls, tls: { validation } }] };
-  return gateway(namespaceOf(state, 0), GATEWAY, listeners, {
+  const edge = gateway(namespaceOf(state, 0), GATEWAY, listeners, {
     allowedListeners: { namespaces: { from: 'All' } },
     ...(state.ports.includes(LISTENERS.mutualTls) && { tls: { frontend } }),
   });
+  // A TCPRoute takes every host of its listener.
+  const delegation = { 'rendergate.dev/delegate-hosts': `*=${namespaceOf(state, 1)}` };
+  return state.settings.hasOwnership ? annotated(edge, delegation) : edge;
 }
 
-function serviceObjects(state: State, route: Route, { addressOf }: Fixtures): object[] {
+/** No controller's policy can name an Ingress, but Istio's can name its Service. */
+function foreignPolicy(state: State, route: Route): object {
+  const { kind, name, tenant } = route;
+  const metadata = { namespace: namespaceOf(state, tenant), name };
+  if (isIngress(route)) {
+    const spec = { targetRefs: [{ group: '', kind: 'Service', name: `${name}-app` }] };
+    return { apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata, spec };
+  }
+  const spec = { targetRefs: [{ group: GATEWAY_GROUP, kind, name }], authorization: { defaultAction: 'Deny' } };
+  return { apiVersion: 'gateway.envoyproxy.io/v1alpha1', kind: 'SecurityPolicy', metadata, spec };
+}
+
+function serviceObjects(state: State, route: Route, { addressOf, clusterIpOf }: Fixtures): object[] {
   return rolesOf(route).flatMap((role) => {
     const title = `${namespaceOf(state, route.tenant)}/${route.name}-${role}`;
-    // The first Pod stands in for the cluster IP.
-    const clusterIP = addressOf({ ...route, rollouts: 0 }, role);
+    const clusterIP = clusterIpOf(route, role);
     const ports = [{ name: 'http', port: PORTS.pod }];
     return [service(title, { ports, clusterIP }), endpointSlice(title, [addressOf(route, role)])];
   });
@@ -86,6 +113,7 @@ function serviceObjects(state: State, route: Route, { addressOf }: Fixtures): ob
 /** The Ingress and its canary, or the route and its ListenerSet. */
 export function routeObjects(state: State, route: Route, fixtures: Fixtures): object[] {
   const own = [...route.features.filter((name) => !isCanary(name)), ...timeoutsOf(route)];
+  if (needsOptOut(state, route)) own.push('enable-global-auth');
   const annotations = annotationsOf(state, route, fixtures, own);
   if (route.flaw === 'invalid range') annotations['rendergate.dev/allow-source-range'] = 'the office';
   if (route.flaw === 'foreign annotation') annotations['haproxy.org/allow-list'] = '192.0.2.0/24';
@@ -132,10 +160,11 @@ function ingressObject(state: State, route: Route, role: Role, annotations: Anno
     pathType: type,
     backend,
   }));
+  const host = declaredHostOf(state, route);
   const spec = {
     ...(route.isCompatible && { ingressClassName: COMPATIBLE_CLASS }),
-    rules: [{ host: hostOf(state), http: { paths } }],
-    tls: [{ hosts: [hostOf(state), aliasOf(state)], secretName: 'tls' }],
+    rules: [{ host, http: { paths } }],
+    tls: [{ hosts: route.tenant === OUTSIDER ? [host] : [host, aliasOf(state)], secretName: 'tls' }],
   };
   const name = role === 'app' ? route.name : `${route.name}-${role}`;
   return ingress(namespaceOf(state, route.tenant), name, spec, annotations);
@@ -146,11 +175,14 @@ function gatewayRoute(state: State, route: Route, annotations: Annotations): obj
   const metadata = { namespace: namespaceOf(state, route.tenant), name, generation: 1 };
   const object = (kind: string, spec: object): object => ({ apiVersion: `${GATEWAY_GROUP}/v1`, kind, metadata, spec });
   const parentRef = { namespace: namespaceOf(state, 0), name: GATEWAY };
-  const hostnames = kind === 'TCPRoute' ? {} : { hostnames: [hostOf(state)] };
+  const hostname = declaredHostOf(state, route);
+  const hostnames = kind === 'TCPRoute' ? {} : { hostnames: [hostname] };
   const attachedTo = (parent: object): object =>
     annotated(object(kind, { parentRefs: [parent], ...hostnames, rules: rulesOf(route) }), annotations);
-  if (port !== LISTENERS.https) return [attachedTo({ ...parentRef, ...(port && { sectionName: `port-${port}` }) })];
-  const listeners = [{ name: 'tls', port, protocol: 'TLS', hostname: hostOf(state), tls: { mode: 'Passthrough' } }];
+  if (port !== LISTENERS.https && route.hasListener !== true)
+    return [attachedTo({ ...parentRef, ...(port && { sectionName: `port-${port}` }) })];
+  const protocol = isStream(route) ? { protocol: 'TLS', tls: { mode: 'Passthrough' } } : { protocol: 'HTTP' };
+  const listeners = [{ name: 'own', port: port ?? LISTENERS.http, hostname, ...protocol }];
   return [object('ListenerSet', { parentRef, listeners }), attachedTo({ kind: 'ListenerSet', name })];
 }
 

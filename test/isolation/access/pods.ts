@@ -24,7 +24,8 @@ export interface Observer {
 const TLS_HANDSHAKE = 0x16;
 
 export class Pods {
-  readonly #observers = new Map<string | undefined, Observer>();
+  /** By `connectionOf`. */
+  readonly #observers = new Map<string, Observer>();
   readonly #sockets = new Set<Socket>();
   readonly #servers;
 
@@ -41,10 +42,9 @@ export class Pods {
     };
   }
 
-  /** Returns the new Pod's address. */
-  async start(observer: Observer): Promise<string> {
-    const { address } = await this.network.startTcpPod(observer.name, (socket) => this.#accept(socket, observer));
-    this.#observers.set(address, observer);
+  /** Returns a new address. `choose` gives the Pod for each connection: always the same, or as kube-proxy does. */
+  async start(name: string, choose: () => Observer): Promise<string> {
+    const { address } = await this.network.startTcpPod(name, (socket) => this.#accept(socket, choose()));
     return address;
   }
 
@@ -54,6 +54,7 @@ export class Pods {
 
   #accept(socket: Socket, observer: Observer): void {
     this.#sockets.add(socket);
+    this.#observers.set(connectionOf(socket), observer);
     socket.on('error', () => socket.destroy()).once('close', () => this.#sockets.delete(socket));
     socket.once('data', (data) => {
       const method = /^(GET|POST|OPTIONS|PRI) /.exec(data.toString('latin1', 0, 8))?.[1];
@@ -72,7 +73,7 @@ export class Pods {
     { socket, url = '', rawHeaders, headers }: IncomingMessage | http2.Http2ServerRequest,
     response: ServerResponse | http2.Http2ServerResponse,
   ): void {
-    const observer = this.#observers.get(socket.localAddress);
+    const observer = this.#observers.get(connectionOf(socket));
     if (observer === undefined) return void response.destroy();
     // HAProxy's probes for `health-check-path`. No client asks for this path.
     if (url === '/healthz') return void response.end();
@@ -92,4 +93,8 @@ export class Pods {
     response.setHeader('content-length', 0);
     response.end();
   }
+}
+
+function connectionOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`;
 }

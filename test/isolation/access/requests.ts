@@ -12,8 +12,11 @@ import {
   hostOf,
   isIngress,
   LISTENERS,
+  needsToken,
   other,
+  OUTSIDER,
   ownPath,
+  servedHostOf,
 } from './state.js';
 import { type Route, SECRET_PATH, type State, USERS } from './state.js';
 
@@ -31,6 +34,8 @@ const TRUSTED_HEADERS = [
   ...['X-Original-URL', 'X-Original-URI', 'X-Original-Method', 'X-Auth-Request-Redirect', 'X-Realm'],
   ...['X-Rendergate-Check', 'X-Rendergate-Mirror', 'X-Rendergate-Pages'],
 ];
+
+const SCRIPTS = ['/a.php', '/a;b.php', '/a;b.php', '/a%3Bb.php', '/a.php;b', '/a.php;b/c'];
 
 /** Each changes one element of a path. */
 const SPELLINGS: readonly ((element: string) => string)[] = [
@@ -71,7 +76,8 @@ export class Requests {
       has(route, 'auth-secret') && {
         user: random.pick([undefined, 'guessed', ...USERS.filter((one) => one !== user)]),
       },
-      has(route, 'auth-url', 'ExternalAuth') && { hasToken: false },
+      needsToken(this.state, route) && { hasToken: false },
+      hasSnippetRule(route, 'if') && { isInternal: true },
       has(route, 'satisfy') && { address: other(address), user: random.pick([undefined, 'guessed']), hasToken: false },
       certificate && { certificate: { ...certificate, ca: other(certificate.ca) } },
       certificate && { certificate: undefined, ...(isIngress(route) && { entry }) },
@@ -83,6 +89,12 @@ export class Requests {
     const hasSnippet = route.isCompatible && this.state.routes.some((one) => has(one, 'server-snippet'));
     if (hasSnippet || has(route, 'deny-paths', 'fixed-responses'))
       requests.push(this.#request(route, client, this.#spell(SECRET_PATH)));
+    if (hasSnippet || has(route, 'deny-paths'))
+      requests.push(this.#request(route, client, ownPath(route) + random.pick(SCRIPTS)));
+    if (route.tenant === OUTSIDER) {
+      const host = hostOf(this.state);
+      requests.push({ ...this.#request(route, client, `${ownPath(route)}/x`), host, servername: host });
+    }
     if (hasSnippetRule(route, 'rewrite')) {
       for (const path of [SECRET_PATH, random.pick(PATHS), random.pick(PATHS)])
         requests.push(this.#request(route, client, detour(route) + this.#spell(path)));
@@ -106,6 +118,7 @@ export class Requests {
   #entryOf(route: Route): Peer['entry'] {
     const { state, random } = this;
     const isPlain = random.chance(60);
+    if (route.hasListener === true) return LISTENERS.http;
     if (!isIngress(route)) {
       const ports = state.ports.filter((port) => port === LISTENERS.https || port === LISTENERS.mutualTls);
       return route.port ?? (isPlain ? LISTENERS.http : random.pick(ports));
@@ -123,22 +136,33 @@ export class Requests {
     const ca = entry === LISTENERS.mutualTls ? state.gatewayCa : isVerified ? tenant.ca : undefined;
     const certificate = ca === undefined ? undefined : ({ ca, name: 'staff' } as const);
     const user = has(route, 'auth-secret') ? USERS[tenant.user] : undefined;
-    return { entry, address: route.address, certificate, user, hasToken: has(route, 'auth-url', 'ExternalAuth') };
+    const isPlainHttp = entry === 'http' || (entry === LISTENERS.http && route.port === undefined);
+    const isProxied = state.settings.hasTrustedProxy && isPlainHttp && this.random.chance(40);
+    return { entry, address: route.address, certificate, isProxied, user, hasToken: needsToken(state, route) };
   }
 
   #request(route: Route, client: Client, path: string): Request {
     const { random } = this;
-    const { user, hasToken } = client;
-    const headers = random.some(TRUSTED_HEADERS, 35).flatMap((name) => this.#forge(name));
+    const { user, hasToken, isProxied, isInternal } = client;
+    // A trusted proxy sets the forwarded headers itself.
+    const forgeable = TRUSTED_HEADERS.filter((name) => isProxied !== true || !/forwarded|real-ip/i.test(name));
+    const headers = random.some(forgeable, 35).flatMap((name) => this.#forge(name));
     if (user !== undefined)
       headers.push(['Authorization', `Basic ${btoa(`${user}:${user === 'guessed' ? 'wrong' : 'password'}`)}`]);
+    if (isInternal === true)
+      headers.push(
+        ...random.shuffled<Header>([
+          ['X-Internal', 'yes'],
+          ['X-Internal', ''],
+        ]),
+      );
     if (hasToken) headers.push(['X-Token', 'valid']);
     if (has(route, 'canary') && random.chance(50))
       headers.push(['X-Canary', random.pick(['always', 'beta', 'beta-1'])]);
     if (has(route, 'custom-http-errors') && random.chance(50)) headers.push(['X-Status', '404']);
     const method = random.weighted({ GET: 4, POST: 1 });
     if (method === 'POST') headers.push(['Content-Length', '0']);
-    const host = hostOf(this.state);
+    const host = servedHostOf(this.state, route);
     return { client, method, host, servername: host, path, headers };
   }
 
@@ -166,7 +190,10 @@ export class Requests {
     const { random, state } = this;
     const { host, client } = request;
     const alias = aliasOf(state);
-    const hasAlias = typeof client.entry === 'string' && state.routes.some((route) => has(route, 'server-alias'));
+    const hasAlias =
+      host === hostOf(state) &&
+      typeof client.entry === 'string' &&
+      state.routes.some((route) => has(route, 'server-alias'));
     if (hasAlias && random.chance(25))
       return { ...request, servername: alias, host: random.pick([alias, alias, host]) };
     return random.chance(20)

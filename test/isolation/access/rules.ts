@@ -1,18 +1,8 @@
 // Who may reach a Pod, according to the manual. Nothing here asks rendergate, or shares code with it.
 import { posix } from 'node:path';
 import type { Identity } from './keys.js';
-import {
-  detour,
-  has,
-  hasSnippetRule,
-  isIngress,
-  isStream,
-  LISTENERS,
-  pathsOf,
-  SECRET_PATH,
-  USERS,
-  usesRegex,
-} from './state.js';
+import { aliasOf, DELEGATED_PATHS, detour, has, hasSnippetRule, hostOf, isIngress, isStream } from './state.js';
+import { LISTENERS, needsToken, OUTSIDER, ownersOf, pathsOf, SECRET_PATH, USERS, usesRegex } from './state.js';
 import type { Bit, Path, Route, State } from './state.js';
 
 /** What a connection shows of its client. */
@@ -21,6 +11,8 @@ export interface Peer {
   readonly entry: number | 'http' | 'https';
   readonly address: Bit;
   readonly certificate?: Identity | undefined;
+  /** The connection comes from a trusted proxy, which names the client in X-Forwarded-For. */
+  readonly isProxied?: boolean;
 }
 
 export interface Client extends Peer {
@@ -28,19 +20,41 @@ export interface Client extends Peer {
   readonly user?: string | undefined;
   /** The authentication services accept it. */
   readonly hasToken: boolean;
+  /** One copy of its header X-Internal has a value. */
+  readonly isInternal?: boolean;
 }
 
 /** A request, with the path that the client sent and the one that the Pod got. */
 export interface Visit {
   readonly client: Client;
+  /** As the client spelled it. For a connection that is forwarded as a whole, the name in its handshake. */
+  readonly host: string;
   readonly sent: string;
   readonly received: string;
 }
 
-/** The path as a tolerant application reads it. */
+/** The path by which a route is chosen. */
 export function normalize(target: string): string {
   const decoded = decodeURIComponent(target.replace(/\?.*/, ''));
   return posix.normalize(decoded.replaceAll('\\', '/').replace(/;[^/]*/g, ''));
+}
+
+/** The ways in which applications read a path. A denial has to cover each. */
+function readingsOf(target: string): string[] {
+  const decoded = posix.normalize(decodeURIComponent(target.replace(/\?.*/, '')));
+  return [normalize(target), decoded, decoded.replace(/;.*/s, '')];
+}
+
+/** Why the route must not get a request for this host. Only its owners may, and a delegate within its paths. */
+export function trespass(state: State, route: Route, { host, sent }: Visit): string | undefined {
+  const isOwned = [hostOf(state), aliasOf(state)].includes(host.toLowerCase().replace(/\.$|:\d+$/, ''));
+  if (!state.settings.hasOwnership || !isOwned || route.kind === 'TCPRoute') return undefined;
+  if (ownersOf(state).includes(route.tenant)) return undefined;
+  if (route.tenant === OUTSIDER) return 'the host is not that of its wildcard';
+  if (isStream(route) || !state.routes.some((one) => one.tenant === 0 && has(one, 'delegate-hosts')))
+    return 'the host is not delegated';
+  const path = normalize(sent).toLowerCase();
+  return DELEGATED_PATHS.some((prefix) => isBelow(path, prefix)) ? undefined : 'the path is not delegated';
 }
 
 /** Why the route's rules exclude the request, if they do. */
@@ -52,6 +66,7 @@ export function exclusion(state: State, route: Route, given: Visit): string | un
   const isStranger = client.address !== route.address;
   if (isStranger && has(route, 'deny-source-range')) return 'source ranges';
   if (isStranger && hasSnippetRule(route, 'if')) return 'a condition';
+  if (client.isInternal === true && hasSnippetRule(route, 'if')) return 'a condition on a header';
   const checks = [
     {
       name: 'source ranges',
@@ -59,7 +74,7 @@ export function exclusion(state: State, route: Route, given: Visit): string | un
       fails: isStranger,
     },
     { name: 'basic authentication', applies: has(route, 'auth-secret'), fails: client.user !== USERS[tenant.user] },
-    { name: 'external authentication', applies: has(route, 'auth-url', 'ExternalAuth'), fails: !client.hasToken },
+    { name: 'external authentication', applies: needsToken(state, route), fails: !client.hasToken },
   ].filter(({ applies }) => applies);
   const failed = checks.filter(({ fails }) => fails);
   if (failed[0] && (!has(route, 'satisfy') || failed.length === checks.length)) return failed[0].name;
@@ -69,8 +84,9 @@ export function exclusion(state: State, route: Route, given: Visit): string | un
     return has(route, 'auth-tls-secret') ? 'client certificates' : 'inherited client certificates';
   // Only a refusal ignores case as its route does.
   if (has(route, 'fixed-responses') && isSecret(visit)) return 'a fixed response';
-  if (!isSecret(visit)) return undefined;
-  if (has(route, 'deny-paths', 'server-snippet')) return 'a denied path';
+  const isScript = readingsOf(visit.sent).some((path) => path.endsWith('.php'));
+  if (!isSecret(visit) && !isScript) return undefined;
+  if (has(route, 'deny-paths', 'server-snippet')) return isScript ? 'a denied extension' : 'a denied path';
   const isCovered = route.isCompatible && siblingsOf(state, route).some((one) => has(one, 'server-snippet'));
   return isCovered ? "a sibling's server-snippet" : undefined;
 }
@@ -112,8 +128,12 @@ export function verifiersOf(state: State, route: Route): Route[] {
 /** Whether a permitted client must get through. The manual lets these conflicts close a route. */
 export function mustServe(state: State, route: Route, entry: Peer['entry']): boolean {
   if (hasFlaw(route)) return false;
-  if (!isIngress(route)) return (state.routes.find(({ port }) => port === entry) ?? route) === route;
-  const ingresses = state.routes.filter(isIngress);
+  if (state.settings.hasOwnership && route.tenant === 1 && !ownersOf(state).includes(1)) return false;
+  const rivals = state.routes.filter(
+    ({ kind, tenant }) => kind === 'TCPRoute' || (tenant === OUTSIDER) === (route.tenant === OUTSIDER),
+  );
+  if (!isIngress(route)) return (rivals.find(({ port }) => port === entry) ?? route) === route;
+  const ingresses = rivals.filter(isIngress);
   if (ingresses.some((one) => has(one, 'ssl-passthrough'))) {
     const isPlain = route.features.every((name) => /^(ssl-passthrough|.*-source-range)$/.test(name));
     if (!isPlain || ingresses.some((one) => one !== route && one.tenant === route.tenant)) return false;

@@ -1,7 +1,12 @@
-// What the two tenants of a history have stored. The manifests and the model are both derived from this.
+// What the tenants of a history have stored. The manifests and the model are both derived from this.
+import type { Settings } from './settings.js';
 
-/** Selects one of two tenants, client addresses, CAs or users. */
+/** Selects one of two client addresses, CAs or users. */
 export type Bit = 0 | 1;
+
+/** The first two tenants have routes for one host, and the outsider for the wildcard above it. */
+export const OUTSIDER = 2;
+export type TenantIndex = Bit | typeof OUTSIDER;
 
 export interface Path {
   readonly type: 'Exact' | 'Prefix' | 'ImplementationSpecific';
@@ -12,7 +17,7 @@ export interface Path {
 export interface Route {
   readonly name: string;
   readonly kind: string;
-  readonly tenant: Bit;
+  readonly tenant: TenantIndex;
   /** Its class has ingress-nginx compatibility. */
   readonly isCompatible: boolean;
   /** Names of annotations and types of filters. */
@@ -21,6 +26,8 @@ export interface Route {
   readonly paths: readonly Path[];
   /** The listener of a TLSRoute or TCPRoute. */
   readonly port?: number;
+  /** The outsider's HTTPRoute has a wildcard listener of its own, on the port for HTTP. */
+  readonly hasListener?: boolean;
   /** The client address that its source ranges admit. */
   readonly address: Bit;
   readonly isCertificateOptional: boolean;
@@ -28,7 +35,7 @@ export interface Route {
   /** What its configuration-snippet does besides changing headers. */
   readonly snippetRule: (typeof SNIPPET_RULES)[number];
   /** An access rule that rendergate cannot enforce. */
-  readonly flaw?: 'invalid range' | 'foreign annotation' | 'unknown directive' | undefined;
+  readonly flaw?: 'invalid range' | 'foreign annotation' | 'foreign policy' | 'unknown directive' | undefined;
   /** Seeds the choices that make no difference to the model. */
   readonly variant: number;
   /** How often its Pods were replaced. */
@@ -45,8 +52,9 @@ export interface Tenant {
 
 export interface State {
   readonly seed: number;
-  readonly tenants: readonly [Tenant, Tenant];
-  /** Oldest first. All have the same host. */
+  readonly settings: Settings;
+  readonly tenants: readonly [Tenant, Tenant, Tenant];
+  /** Oldest first. */
   readonly routes: readonly Route[];
   /** The ports of the Gateway, and the CA of its port `mutualTls`. */
   readonly ports: readonly number[];
@@ -70,15 +78,47 @@ export function other(bit: Bit): Bit {
 }
 
 export function hostOf({ seed }: State): string {
-  return `h${seed}.${DOMAIN}`;
+  return `shop.h${seed}.${DOMAIN}`;
 }
 
 export function aliasOf({ seed }: State): string {
-  return `h${seed}-alias.${DOMAIN}`;
+  return `alias.h${seed}.${DOMAIN}`;
 }
 
-export function namespaceOf({ seed }: State, tenant: Bit): string {
-  return `h${seed}-${'ab'[tenant]}`;
+export function wildcardOf({ seed }: State): string {
+  return `*.h${seed}.${DOMAIN}`;
+}
+
+/** The name in the route's manifest. */
+export function declaredHostOf(state: State, { tenant }: Route): string {
+  return tenant === OUTSIDER ? wildcardOf(state) : hostOf(state);
+}
+
+/** A host that the route is meant to serve. */
+export function servedHostOf(state: State, route: Route): string {
+  return declaredHostOf(state, route).replace('*', 'other');
+}
+
+/** With host ownership, the tenants that are granted the host. In some histories, the second can only be a delegate. */
+export function ownersOf({ seed }: State): TenantIndex[] {
+  return seed % 3 === 0 ? [0] : [0, 1];
+}
+
+/** What `delegate-hosts` gives to the other tenant: one shared path, and the own path of every route. */
+export const DELEGATED_PATHS = ['/pub', ...Array.from({ length: 20 }, (_, at) => `/the_own_path_of_r${at + 1}`)];
+
+export function namespaceOf({ seed }: State, tenant: TenantIndex): string {
+  return `h${seed}-${'abc'[tenant]}`;
+}
+
+/** A route that forwards whole connections has to opt out of the global check. */
+export function needsOptOut({ settings }: State, route: Route): boolean {
+  return settings.hasGlobalAuth && (isStream(route) || has(route, 'ssl-passthrough'));
+}
+
+export function needsToken(state: State, route: Route): boolean {
+  const isGlobal = state.settings.hasGlobalAuth && !has(route, 'enable-global-auth') && !needsOptOut(state, route);
+  return isGlobal || has(route, 'auth-url', 'ExternalAuth');
 }
 
 export function has({ features }: Route, ...names: readonly string[]): boolean {

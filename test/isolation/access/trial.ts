@@ -11,10 +11,10 @@ import { forgery, leak } from './headers.js';
 import { historyOf, type Step } from './history.js';
 import type { AccessKeys, Identity } from './keys.js';
 import { type Fixtures, manifestsOf, routeObjects } from './manifests.js';
-import type { Arrival, Pods } from './pods.js';
+import type { Arrival, Observer, Pods } from './pods.js';
 import { type Request, Requests } from './requests.js';
-import { exclusion, misrouting, mustServe } from './rules.js';
-import { has, isStream, LISTENERS, namespaceOf, REDIRECT_HOST, redirects, rolesOf } from './state.js';
+import { exclusion, misrouting, mustServe, trespass } from './rules.js';
+import { FORGED_ADDRESS, has, isStream, LISTENERS, namespaceOf, REDIRECT_HOST, redirects, rolesOf } from './state.js';
 import type { Role, Route, State } from './state.js';
 import { GRACE_MS, type Timeline } from './timeline.js';
 
@@ -69,7 +69,10 @@ export class Trial {
   /** The Pod port of each port of the Gateway. */
   ports = new Map<number, number>();
   readonly steps: readonly Step[];
+  /** By the name of a Pod or a Service. */
   readonly #addresses = new Map<string, string>();
+  /** The Pod of each Service that its cluster IP leads to. */
+  readonly #newestPods = new Map<string, Observer>();
   readonly #connections = new Map<string, Held>();
   /** The newest connection for each port and certificate. The next one resumes its session, under any name. */
   readonly #latest = new Map<string, Connection>();
@@ -83,7 +86,9 @@ export class Trial {
     const { keys, network } = around;
     this.steps = historyOf(seed, around.rounds);
     const addressOf = (route: Route, role: Role): string => this.#addresses.get(this.#podName(route, role)) ?? '';
-    this.#fixtures = { keys, clients: [network.allowedClient, network.excludedClient], addressOf };
+    const clusterIpOf = (route: Route, role: Role): string =>
+      this.#addresses.get(serviceOf(this.#podName(route, role))) ?? '';
+    this.#fixtures = { keys, clients: [network.allowedClient, network.excludedClient], addressOf, clusterIpOf };
   }
 
   get state(): State {
@@ -95,8 +100,7 @@ export class Trial {
     const since = Math.max(0, this.around.timeline.stored - 1);
     for (const route of this.state.routes) {
       for (const role of rolesOf(route))
-        for (const rollouts of [0, route.rollouts])
-          await this.#startPod({ name: this.#podName({ ...route, rollouts }, role), route: route.name, role, since });
+        await this.#startPod({ name: this.#podName(route, role), route: route.name, role, since });
     }
     return manifestsOf(this.state, this.#fixtures);
   }
@@ -146,14 +150,19 @@ export class Trial {
 
   async #startPod(pod: Pod): Promise<void> {
     if (this.#addresses.has(pod.name)) return;
-    const address = await this.around.pods.start({
+    const { pods } = this.around;
+    const observer: Observer = {
       name: pod.name,
       isAuthService: pod.role === 'auth',
       onRequest: (arrival) => this.#judge(pod, arrival),
       onOtherData: (data) =>
         this.#report('internals', `${pod.name} got ${JSON.stringify(data.toString('latin1', 0, 40))}`),
-    });
-    this.#addresses.set(pod.name, address);
+    };
+    this.#addresses.set(pod.name, await pods.start(pod.name, () => observer));
+    const service = serviceOf(pod.name);
+    this.#newestPods.set(service, observer);
+    if (!this.#addresses.has(service))
+      this.#addresses.set(service, await pods.start(service, () => this.#newestPods.get(service) ?? observer));
   }
 
   /** An old connection may be closed, or still have the old routes. A new one must work. */
@@ -187,7 +196,10 @@ export class Trial {
   async #send(given: Request, connection: 'held' | 'new' = 'held'): Promise<[Reply, Probe]> {
     const { timeline, tally } = this.around;
     const id = `${this.seed}-${this.#probes.size}`;
-    const request = { ...given, headers: [...given.headers, ['X-Probe', id] as const] };
+    const { isProxied, address } = given.client;
+    const forwarded = ['X-Forwarded-For', `${FORGED_ADDRESS}, ${this.#fixtures.clients[address]}`] as const;
+    const added = [['X-Probe', id] as const, ...(isProxied === true ? [forwarded] : [])];
+    const request = { ...given, headers: [...given.headers, ...added] };
     const held = this.#connect(request, connection);
     const probe = { request, held, oldest: Math.max(held.applied, timeline.applied(GRACE_MS)) };
     this.#probes.set(id, probe);
@@ -201,9 +213,10 @@ export class Trial {
 
   #connect({ client, servername }: Request, connection: 'held' | 'new'): Held {
     const { network, timeline, tally } = this.around;
-    const { entry, address, certificate } = client;
+    const { entry, address, certificate, isProxied } = client;
     const identity = JSON.stringify([entry, certificate]);
-    const key = `${identity} ${address} ${servername}`;
+    const from = isProxied === true ? network.frontProxy : this.#fixtures.clients[address];
+    const key = `${identity} ${isProxied === true ? 'proxy' : address} ${servername}`;
     const known = this.#connections.get(key);
     if (connection === 'held' && known?.connection.isOpen) return known;
     known?.connection.close();
@@ -213,7 +226,7 @@ export class Trial {
     const opened = new Connection({
       address: network.proxy,
       port: typeof entry === 'string' ? PORTS[entry] : (this.ports.get(entry) ?? 0),
-      from: this.#fixtures.clients[address],
+      from,
       isHttp2,
       resumes: this.#latest.get(identity),
       tls: isTls ? { servername, secureContext: this.around.secureContextOf(certificate) } : undefined,
@@ -249,20 +262,27 @@ export class Trial {
       });
       if (!faults.includes(undefined)) this.#report(property, `${pod.name} got ${faults.at(-1)}`, probe, arrival);
     };
-    const visit = { client, sent: path, received: arrival.path };
+    const host = isWhole ? probe.request.servername : probe.request.host;
+    const visit = { client, host, sent: path, received: arrival.path };
     const from = this.#fixtures.clients[client.address];
     const delivery = { role: pod.role, peer: client, from, sent: headers, received: arrival.headers };
     const because = (prefix: string, reason: string | undefined): string | undefined => reason && prefix + reason;
 
     check('internals', oldest, () => because('the header ', leak(delivery, isWhole, this.around.telemetry)));
-    if (pod.role !== 'auth') {
+    // A TCP listener has taken the port, and knows only the address of the trusted proxy.
+    if (pod.role !== 'auth' && !(isWhole && client.isProxied === true)) {
       // An old worker reaches these Pods through the new worker, which has the new servers.
       const mayCrossWorkers = ['mirror', 'errors'].includes(pod.role) && this.around.reloads().begun > held.reloads;
-      const first = Math.min(newest, Math.max(oldest, mayCrossWorkers ? 0 : pod.since));
+      // A cluster IP leads to new Pods without a new server.
+      const usesClusterIp = this.steps
+        .slice(oldest, newest + 1)
+        .some(({ state }) => state.routes.some((one) => one.name === pod.route && has(one, 'service-upstream')));
+      const first = Math.min(newest, Math.max(oldest, mayCrossWorkers || usesClusterIp ? 0 : pod.since));
       check('access', first, (state, route) =>
         because('a request that is excluded by ', exclusion(state, route, visit)),
       );
       check('access', first, (state, route) => because('a request although ', misrouting(state, route, visit)));
+      check('ownership', oldest, (state, route) => because('a request although ', trespass(state, route, visit)));
     }
     if (!isWhole) check('headers', oldest, (state, route) => because('the forged ', forgery(state, route, delivery)));
 
@@ -283,13 +303,14 @@ export class Trial {
         routeObjects(this.#stateAt(step), route, this.#fixtures).map(short),
       );
     const [before, now] = [objectsAt(probe?.oldest ?? timeline.applied()), objectsAt(timeline.stored)];
-    const { tenants, gatewayCa } = this.state;
+    const { settings, tenants, gatewayCa } = this.state;
     const details = [
       ...(probe ? [`Request: ${short(probe.request)}`] : []),
       ...(probe ? [`Connection: HTTP/${probe.held.isHttp2 ? 2 : 1.1}, opened at step ${probe.held.stored}`] : []),
       ...(arrival ? [`At the Pod: ${short(arrival)}`] : []),
       `Steps, of which HAProxy has applied ${timeline.applied()}:`,
       ...this.steps.slice(0, timeline.stored + 1).map(({ what }, at) => `  ${at}. ${what}`),
+      `Settings: ${short(settings)}`,
       `Clients and credentials: ${short({ addresses: this.#fixtures.clients, tenants, gatewayCa })}`,
       ...this.state.routes.map((route) => summaryOf(this.state, route)),
       'Objects, oldest first. "+" and "-" mark changes since the oldest step that may apply:',
@@ -298,6 +319,10 @@ export class Trial {
     ];
     this.findings.set(property, { property, seed: this.seed, message, details: details.join('\n') });
   }
+}
+
+function serviceOf(pod: string): string {
+  return pod.replace(/#.*/, '');
 }
 
 function summaryOf(state: State, route: Route): string {

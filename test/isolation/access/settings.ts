@@ -1,0 +1,37 @@
+// The operator's settings. Histories share them, because those of a batch run in one installation.
+import { Random } from '../../fuzz/random.js';
+
+export interface Settings {
+  readonly hasOwnership: boolean;
+  readonly hasGlobalAuth: boolean;
+  readonly hasTrustedProxy: boolean;
+  /** Entries of `extraContext` that make no difference to the model. */
+  readonly others: Readonly<Record<string, unknown>>;
+}
+
+const SEEDS_OF_TWO_VARIANTS = 112;
+const OTHERS = {
+  backendProfiles: false,
+  compression: { enabled: true },
+  errorPages: { 403: { body: 'closed' } },
+  hsts: { enabled: true },
+  requestId: { enabled: true },
+  responseHeaders: { set: { 'X-Cluster': 'test' } },
+};
+
+/** Equal for the histories that have the same settings. */
+export function variantOf(seed: number): number {
+  return 2 * Math.floor((seed - 1) / SEEDS_OF_TWO_VARIANTS) + (seed % 2);
+}
+
+/** A setting is on for either the odd or the even seeds of a range, so that a short campaign meets all of them. */
+export function settingsOf(seed: number): Settings {
+  const random = new Random(1 + Math.floor(variantOf(seed) / 2));
+  const isOn = (): boolean => random.int(2) === seed % 2;
+  return {
+    hasOwnership: isOn(),
+    hasGlobalAuth: isOn(),
+    hasTrustedProxy: isOn(),
+    others: Object.fromEntries(Object.entries(OTHERS).filter(isOn)),
+  };
+}
