@@ -18,7 +18,10 @@ import { send } from './site.js';
 
 // They end without a line break.
 const snippets = {
-  'extra-global': { template: '  set-var proc.site str(north)\ncache small\n  total-max-size 1' },
+  'extra-global': {
+    template:
+      '  set-var proc.site str(north)\n.if version_atleast(3.0)\n  tune.stick-counters 4\n.endif\ncache small\n  total-max-size 1',
+  },
   'extra-frontend': {
     template: [
       'http-request deny deny_status 403 if { var(txn.host) -m str shop.test } { var(txn.plain) -m beg /.git/ }',

@@ -94,6 +94,10 @@ export function stickCounters(
   return { allDownloads: first, downloads: first + 1, connections: first + 2, count: first + 3 };
 }
 
+export function stickCounterLines(ownLines: string): SafeText {
+  return text`.if version_atleast(3.0)\n  tune.stick-counters ${stickCounters(ownLines).count}\n.endif\n`;
+}
+
 /**
  * For an HTTP frontend. Only responses to GET are refused, because a client can repeat those. Event streams are idle most
  * of the time. Before HAProxy 3.0, a download takes the counters that client certificates (sc2), basic authentication
