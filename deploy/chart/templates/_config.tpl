@@ -27,12 +27,6 @@
 {{- $_ = set $spec "admission" (set ($spec.admission | default dict) "mode" .Values.admission.mode) }}
 {{- include "rendergate.addNodeAddresses" (list $spec .) }}
 {{- if .Values.watchNamespaces }}{{ include "rendergate.limitWatches" (list . $spec) }}{{ end }}
-{{- range $name, $entry := $spec.controllerResources }}
-  {{- if include "rendergate.isUnset" (list $spec $entry) }}{{ $_ := unset $spec.controllerResources $name }}{{ end }}
-{{- end }}
-{{- range $spec.apply.kinds }}
-  {{- if include "rendergate.isUnset" (list $spec .) }}{{ $_ := set $spec.apply "kinds" (without $spec.apply.kinds .) }}{{ end }}
-{{- end }}
 {{- toJson $spec }}
 {{- end }}
 
@@ -108,6 +102,12 @@ It follows src/config/inherited-spec.ts. */}}
 {{- $_ := set $spec.apply "kinds" ($kinds | default list) }}
 {{- range $alias, $watch := deepCopy $spec.watchedResources }}
   {{- if eq (toString $watch.enabled) "false" }}{{ include "rendergate.removeResource" (list $spec $alias) }}{{ end }}
+{{- end }}
+{{- range $name, $entry := $spec.controllerResources }}
+  {{- if include "rendergate.isUnset" (list $spec $entry) }}{{ $_ := unset $spec.controllerResources $name }}{{ end }}
+{{- end }}
+{{- range $spec.apply.kinds }}
+  {{- if include "rendergate.isUnset" (list $spec .) }}{{ $_ := set $spec.apply "kinds" (without $spec.apply.kinds .) }}{{ end }}
 {{- end }}
 {{- toJson $spec }}
 {{- end }}
