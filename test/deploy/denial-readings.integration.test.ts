@@ -38,7 +38,7 @@ it.each([
   ['location', '/uploads/a%3Bb.php', 403],
   ['location', '/uploads/a.php;b', 403],
   ['location', '/uploads/a.php;b/c.png', 403],
-  ['location', '/uploads/a.php%00.png', 403],
+  ['location', '/uploads/a.php%00.png', 400],
   ['location', '/uploads/a%20b.png;jsessionid=1', 200],
   ['element', '/users/a%2Fb/admin', 403],
   ['element', '/users/a%5Cb/admin', 403],

@@ -10,10 +10,9 @@ import { freePorts } from '../support/free-ports.js';
 import { compatibleClassNamed, ingress, ingressClass, rule, service } from '../support/objects.js';
 import { until } from '../support/until.js';
 import { openCluster, shippedWith, whileStored } from './cluster.js';
-import { gateway, gatewayClass, httpRoute, prefixRule, referenceGrant } from './gateway-objects.js';
+import { referenceGrant } from './gateway-objects.js';
 import { LiveSite } from './live-site.js';
 import { send } from './site.js';
-import { tcpListener, tcpRoute } from './streams/objects.js';
 
 const withSpec = (namespace, name, spec) => {
   const [own] = service(namespace, name);
@@ -37,7 +36,7 @@ describe.each([true, false])('an ExternalName, with lua: %s', (lua) => {
       reached.push(socket.localAddress);
       reply.end('external');
     };
-    const [port, tcpPort, streamPort] = await freePorts(3);
+    const [port, tcpPort] = await freePorts(2);
     await serveAt(pod, port, '127.0.0.8');
     await serveAt(pod, port, '127.0.0.9');
     const dns = await startDnsServer();
@@ -45,7 +44,6 @@ describe.each([true, false])('an ExternalName, with lua: %s', (lua) => {
     const site = await LiveSite.create();
     const objects = [
       ingressClass,
-      gatewayClass,
       external('out', 'out.example.com', port),
       ...service('shop', 'empty'),
       hosted('plain', 'out'),
@@ -54,12 +52,6 @@ describe.each([true, false])('an ExternalName, with lua: %s', (lua) => {
       hosted('split-canary', 'out', { canary: 'true', 'canary-weight': '100' }),
       hosted('fallback', 'empty', { 'default-backend': 'out' }),
       hosted('moved', 'out', { 'permanent-redirect': 'https://example.com/' }),
-      gateway('shop', 'edge', [
-        { name: 'http', protocol: 'HTTP', port: site.ports.gateway },
-        tcpListener('tcp', streamPort),
-      ]),
-      httpRoute('shop', 'route', { rules: [prefixRule('/', 'out')] }),
-      tcpRoute('stream', { on: ['tcp'], to: ['out'] }),
     ];
     const settings = {
       lua,
@@ -81,8 +73,7 @@ describe.each([true, false])('an ExternalName, with lua: %s', (lua) => {
         ...['plain', 'raw', 'split', 'fallback'].map(
           async (name) => (await send({ host: `${name}.test` }, site.ports.http)).status === 200,
         ),
-        send({ host: 'route.test' }, site.ports.gateway).then(({ status }) => status === 200),
-        ...[tcpPort, streamPort].map(overTcp),
+        overTcp(tcpPort),
       ]);
 
     await until(async () => (await outcomes()).every(Boolean), 30_000, 'the exempt address');

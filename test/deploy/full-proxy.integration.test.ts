@@ -134,8 +134,9 @@ describe('a proxy with little memory', () => {
   it('refuses new clients at the limit, and serves probes and connected clients', async () => {
     const connected = new Agent({ keepAlive: true });
     const statuses = [await statusOf('/', connected)];
-    for (const length of [CLIENTS - 1, CLIENTS])
-      statuses.push(...(await Promise.all(Array.from({ length }, () => statusOf('/')))));
+    // Requests that are in progress together would exceed the namespace's share first.
+    while (statuses.length < CLIENTS) statuses.push(await statusOf('/'));
+    statuses.push(...(await Promise.all(Array.from({ length: CLIENTS }, () => statusOf('/')))));
 
     expect(statuses).toEqual([...Array<number>(CLIENTS).fill(200), ...Array<number>(CLIENTS).fill(0)]);
     expect((await send({ host: 'pod', path: '/healthz' }, site.ports.status)).status).toBe(200);

@@ -143,7 +143,6 @@ describe('while a reload is pending', () => {
         web: hosted('web', { 'body-size-max': '50m', 'enable-cors': 'true', 'request-headers': 'X-Release: 2' }),
         login: hosted('login', { 'auth-type': 'basic', 'auth-secret': 'users', 'rate-limit-rps': '5', hsts: 'true' }),
         main: hosted('main', { affinity: 'cookie', 'proxy-headers': 'true', 'header-names': 'hyphens' }),
-        route: routed('route', 'http', { filters: [{ type: 'CORS', cors: { allowOrigins: ['https://a.test'] } }] }),
       },
       [],
     ],

@@ -1,5 +1,6 @@
 // Set-ups that only a class with ingress-nginx compatibility serves.
 import { describe, expect, it } from '@jest/globals';
+import { readEndpoints } from '../../src/tools/explain/endpoints.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import * as objects from '../support/objects.js';
@@ -188,8 +189,9 @@ describe('an ExternalName Service', () => {
     spec: { type: 'ExternalName', externalName },
   });
   const user = nginx('shop/user', { rules: [root('user.test', 'external')] });
+  const BACKEND = 'shop_user_external_80';
   const serverIn = (files: Map<string, string>): string | undefined =>
-    /^backend shop_user_external_80\b.*\n(?: +#.*\n)* +server \S+ (\S+)/m.exec(files.get('haproxy.cfg') ?? '')?.[1];
+    readEndpoints(files.get('haproxy.cfg') ?? '', new Set([BACKEND])).get(BACKEND)?.main[0];
 
   it.each([
     ['search.tools.svc', 'search.tools.svc.cluster.local:80', []],

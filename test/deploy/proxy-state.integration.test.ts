@@ -183,18 +183,19 @@ describe('a proxy started by start-haproxy.sh', () => {
       async () => (await proxy.ask(`@1 set weight ${server} 3; @1 get weight ${server}`)).includes('3 ('),
       WAIT_MS,
     );
-    await proxy.publish((text) => text.replaceAll('last,none', '$& weight 7'));
+    await proxy.publish((text) => text.replace(/ 0\.0\.0\.0:\d+/g, '$& weight 7'));
     await proxy.reload();
     expect(await proxy.ask(`@1 get weight ${server}`)).toMatch(/^7 /);
 
-    await proxy.publish((text) => text.replaceAll('last,none', '$& disabled'));
+    await proxy.publish((text) => text.replace(/ 0\.0\.0\.0:\d+/g, '$& disabled'));
     await proxy.reload();
     expect((await proxy.get('open')).status).toBe(503);
     await proxy.publish(unchanged);
     await proxy.reload();
     await proxy.serves('open', 'first');
 
-    const otherPort: Edit = (text) => text.replaceAll(`origin.test:${ports[0]}`, `origin.test:${ports[1]}`);
+    const otherPort: Edit = (text) =>
+      text.replace(new RegExp(`(?<=origin.test:|0.0.0.0:)${ports[0]}`, 'g'), `${ports[1]}`);
     await proxy.publish(otherPort);
     await proxy.reload();
     await proxy.serves('open', 'other port');

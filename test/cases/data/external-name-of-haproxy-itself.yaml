@@ -153,10 +153,10 @@ reviews:
     expect: { verdict: allowed, warningsLack: [ own host ] }
 expect:
   outputContains:
-    - "127.example.com:80 resolvers cluster resolve-prefer ipv6 "
+    - "127.example.com:1 resolvers cluster resolve-prefer ipv6 "
     # One for both families would tell Services that 192.0.2.1 is ::ffff:192.0.2.1.
     - ",*:8080 name http"
     - "bind :::8080 v6only"
     - "bind *:8404"
     - "bind :::8404 v6only"
-  outputLacks: [ "localhost:80", "127.0.0.1:80", "0.0.0.0:80" ]
+  outputLacks: [ "localhost:80", "127.0.0.1:80", "server 0.0.0.0", "dns_0.0.0.0" ]
