@@ -89,10 +89,10 @@ export class Installation {
       status: { bind: `${proxy}:${PORTS.status}` },
       gateway: { bindAddresses: [proxy], podPorts: GATEWAY_PORTS, service: { selector: { app: 'haproxy' } } },
       nameservers: [`127.0.0.1:${dns.port}`],
-      destinations: { exemptNetworks: [range] },
       nbthread: 1,
       ...(this.options.telemetry === true && { tracing, jsonAccessLog: true, routeMetrics: true }),
       ...settings,
+      destinations: { exemptNetworks: [range], ...(settings['destinations'] as object | undefined) },
       // Loading the system's CAs and reserving 25,000 connections would be half of the cost of a reload.
       global: { 'httpclient.ssl.verify': 'none', maxconn: 1_000, ...settings.global },
     };

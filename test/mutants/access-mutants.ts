@@ -23,7 +23,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     what: 'access: sockets: an old worker hands a request to a port that has become a TLS or TCP listener',
     ...PUBLIC_HANDOVER,
     message: /its route did not exist/,
-    seed: 2,
   },
   {
     what: 'access: sockets: a handover key travels on the public port',
@@ -33,7 +32,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       '  http-request set-header x-rendergate-key secret if { var(txn.handover) -m found }\n  http-request allow if',
     also: [PUBLIC_HANDOVER],
     message: /the header x-rendergate-key/,
-    seed: 22,
+    seed: 47,
   },
   {
     what: "access: sockets: a change of passthrough redirects other hosts' idle connections",
@@ -44,7 +43,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https', 'http')", replace: "'inner', 'http')" },
     ],
     message: /"status":307/,
-    seed: 39,
+    seed: 73,
   },
   {
     what: 'access: reloads: a new Pod is served before its rules',
@@ -52,7 +51,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'heldBackends(this.state)',
     replace: 'new Set()',
     message: /#[1-9] got a request that is excluded/,
-    seed: 6,
+    seed: 26,
   },
   {
     what: 'access: reloads: open connections outlast a change of the client CA',
@@ -60,7 +59,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: '[...plan.added, ...plan.removed].some(verifiesClients)',
     replace: 'false',
     message: /#0 got .*client certificates/,
-    seed: 2,
   },
   {
     what: "access: paths: another namespace's expressions change how a path matches",
@@ -68,7 +66,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: "'regex-host', `${namespaceOf(rank)} ${host}`)",
     replace: "'regex-host', host)",
     message: /none of its paths matches|the path belongs to/,
-    seed: 2,
+    seed: 40,
   },
   {
     what: 'access: paths: a route ignores case and its denial does not',
@@ -76,7 +74,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'withRouteCase(responses, expressions.length > 0)',
     replace: 'responses',
     message: /a denied path|a fixed response/,
-    seed: 37,
+    seed: 63,
   },
   {
     what: 'access: paths: a server-snippet that is not understood leaves its siblings open',
@@ -84,7 +82,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'return isRejected ?',
     replace: 'return false ?',
     message: /a sibling's server-snippet/,
-    seed: 64,
   },
   {
     what: "access: paths: another namespace's client CA replaces an inherited one",
@@ -92,7 +89,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'ruleOf(instance, own.policy,',
     replace: 'ruleOf(instance, requested.policy,',
     message: /inherited client certificates/,
-    seed: 32,
   },
   {
     what: 'access: paths: a denial does not see what follows a semicolon',
@@ -128,6 +124,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'path.toLowerCase().startsWith(prefix)',
     replace: 'true',
     message: /the path is not delegated/,
+    seed: 63,
   },
   {
     what: 'access: headers: an empty copy hides a header from a condition',
@@ -142,6 +139,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       },
     ],
     message: /a condition on a header/,
+    seed: 15,
   },
   {
     what: "access: headers: a variable has the client's ssl-client-subject-dn",
@@ -150,7 +148,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     replace: '',
     also: [{ file: HEADERS, find: "RESERVED = ['ssl-client-', ", replace: 'RESERVED = [' }],
     message: /forged x-copy-of-ssl-client-subject-dn/,
-    seed: 2,
   },
   {
     what: 'access: headers: a copy with underscores reaches the authentication service',
@@ -158,7 +155,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'const pattern = hint.replace(',
     replace: 'const pattern = name.toLowerCase() || hint.replace(',
     message: /auth#0 got the forged \S*_/,
-    seed: 5,
   },
   {
     what: 'access: headers: a compatible class keeps names with underscores',
@@ -166,7 +162,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'headerNames ? [INVALID[headerNames]] : []',
     replace: '[]',
     message: /app#\d got the forged \S*_/,
-    seed: 2,
   },
   {
     what: "access: headers: the client's X-Original-Forwarded-For is kept",
@@ -174,7 +169,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: "'x-original-forwarded-for', ",
     replace: '',
     message: /forged x-original-forwarded-for/,
-    seed: 2,
   },
   {
     what: 'access: headers: a long URL does not fit in an authentication check',
@@ -182,6 +176,5 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'return uri !== undefined &&',
     replace: 'return false &&',
     message: /"status":(414|500)/,
-    seed: 4,
   },
 ];

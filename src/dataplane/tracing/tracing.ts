@@ -10,7 +10,7 @@ import type { MasterTarget } from '../reload/master-socket.js';
 import { BackendNames } from '../route-metrics/backend-names.js';
 import { receiveMessages } from '../route-metrics/ring-messages.js';
 import type { Destination, SpanExporter } from './span-exporter.js';
-import { namespaceOf, parseSpanSample, type SpanSample } from './span-sample.js';
+import { namespaceOf, parseSpanSample } from './span-sample.js';
 
 const FLUSH_MS = 250;
 /** This process also updates HAProxy, and spans must not take its CPU. */

@@ -85,6 +85,7 @@ class Author {
     const routes = kinds.map((kind) => this.#newRoute({ kind }));
     for (const feature of random.shuffled(requiredFeatures(this.#state.seed))) this.#place(routes, feature);
     if (random.chance(70)) routes.push(this.#outsidersRoute());
+    routes.unshift(...this.#rareSiblings());
     const ports = [
       ...[LISTENERS.http, LISTENERS.https, ...random.some([LISTENERS.mutualTls], 30)],
       ...routes.flatMap(({ port }) => port ?? []),
@@ -184,6 +185,20 @@ class Author {
       rollouts: 0,
     } as const;
     return { ...route, snippetRule: new Random(route.variant).pick(SNIPPET_RULES) };
+  }
+
+  /** An Ingress without rules that depends on those of others. Chance gives this once in hundreds of histories. */
+  #rareSiblings(): Route[] {
+    const ingress = (tenant: Bit, value: string, ...features: string[]): Route => ({
+      ...this.#newRoute({ kind: 'Ingress' }, true),
+      ...{ tenant, features: withNeeds(features), paths: [{ type: 'Prefix', value }], isCertificateOptional: false },
+    });
+    const { seed, tenants } = this.#state;
+    if (seed % 14 === 4)
+      return [{ ...ingress(0, '/pub', 'server-snippet'), flaw: 'unknown directive' }, ingress(0, '/app')];
+    if (seed % 14 !== 9) return [];
+    this.#state = { ...this.#state, tenants: [tenants[0], { ...tenants[1], ca: other(tenants[0].ca) }, tenants[2]] };
+    return [ingress(1, '/pub', 'auth-tls-secret'), ingress(0, '/', 'auth-tls-secret'), ingress(0, '/app')];
   }
 
   /** Without host ownership, a wildcard listener takes the host from the Gateway's, as the standard says. */

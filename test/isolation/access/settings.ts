@@ -17,6 +17,7 @@ const OTHERS = {
   hsts: { enabled: true },
   requestId: { enabled: true },
   responseHeaders: { set: { 'X-Cluster': 'test' } },
+  destinations: { requireGrants: true },
 };
 
 /** Equal for the histories that have the same settings. */

@@ -1,5 +1,5 @@
 // Translates the annotations of an Ingress or a route, or the operator's global settings, into external authentication.
-import { fail, isIp, text } from 'rendergate';
+import { fail, text } from 'rendergate';
 import { isReserved } from '../../backend/destinations.js';
 import type { Policy } from '../../backend/model.js';
 import { listOf } from '../../common/fields.js';
