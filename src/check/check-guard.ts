@@ -55,7 +55,8 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
     if (TRUSTED_LINES.has(line.trim()) || TRUSTED_LIMIT.test(line.trim())) return;
     const all = splitWords(line.replace(TRUSTED_SOCKET, '$1 unix@socket').replace(POD_PORT, '0'));
     if (all === undefined) return refuse(index + 1, 'environment variables, unclosed quotes or non-ASCII escapes');
-    if (loadsShippedScript(all, files)) return;
+    // Any other filter can read a file. This one is defined by a script, which has to be a shipped one.
+    if (loadsShippedScript(all, files) || (all[0] === 'filter' && all[1]?.startsWith('lua.'))) return;
     const words = all[0] === 'no' ? all.slice(1) : all;
     const [keyword] = words;
     if (keyword === undefined) return;

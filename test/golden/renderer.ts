@@ -1,3 +1,4 @@
+import { unsafeLines } from '../../src/check/check-guard.js';
 import { Executor } from '../../src/tools/validate/executor.js';
 import { parseManifests } from '../../src/manifests/manifest.js';
 import { mergePatch } from '../../src/store/merge-patch.js';
@@ -7,8 +8,12 @@ import { formatOutput, type Part, partsOf } from './output.js';
 
 interface Result {
   readonly parts: readonly Part[];
-  /** What `haproxy -c` refuses. */
+  /** What `haproxy -c` or the playground refuses. */
   readonly refusals: readonly string[];
+}
+
+function linesOf(files) {
+  return files.find(({ name }) => name === 'haproxy.cfg').text.split('\n');
 }
 
 function executorWith(extraContext: object): Executor {
@@ -57,7 +62,10 @@ export class GoldenRenderer {
     }
     return {
       parts: partsOf(rendered.files, rendered.effects, quarantined),
-      refusals: passed ? [] : ['haproxy -c fails', ...faults.map((fault) => `${fault.text}: ${fault.rendered}`)],
+      refusals: [
+        ...(passed ? [] : ['haproxy -c fails', ...faults.map((fault) => `${fault.text}: ${fault.rendered}`)]),
+        ...unsafeLines(rendered.files).map(({ line, text }) => `${text}: ${linesOf(rendered.files)[line - 1]}`),
+      ],
     };
   }
 }
