@@ -136,6 +136,8 @@ declare module 'rendergate' {
   interface TrafficFailure {
     status?: number | undefined;
     cause: string;
+    fix?: string | undefined;
+    isMissing?: boolean | undefined;
   }
 
   interface TrafficFault {

@@ -57,6 +57,9 @@ export const HOST_OWNERSHIP = {
   maps: ['reserved-wildcards.map', 'reserved-hosts.map'],
 };
 
+/** The name in the stand-in for an unknown certificate. The templates do not warn that it lacks a host. */
+export const ASSUMED_NAME = 'assumed.invalid';
+
 /** Detects a request that loops through the proxy. */
 export const HOP_HEADER = 'x-rendergate-hop';
 

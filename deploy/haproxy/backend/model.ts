@@ -39,6 +39,8 @@ export interface Upstream {
   clusterAddress?: string | undefined;
   /** Why it cannot have servers. A Service without endpoints is no such problem. */
   problem?: string | undefined;
+  /** The problem is that its Service does not exist. */
+  isMissing?: true | undefined;
 }
 
 export interface Server {

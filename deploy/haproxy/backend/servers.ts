@@ -23,7 +23,7 @@ export function lookUpServers(
   instance: Instance,
   target: Target,
   viaClusterIp = false,
-): Pick<Upstream, 'servers' | 'draining' | 'problem'> {
+): Pick<Upstream, 'servers' | 'draining' | 'problem' | 'isMissing'> {
   const { service: name, port, namespace } = target;
   const { resources, extraContext } = instance;
   const unusable = (reason: string, cause: string, compatibility?: Compatibility) => {
@@ -32,7 +32,7 @@ export function lookUpServers(
     return { servers: [], problem };
   };
   const service = resources.services.find(namespace, name);
-  if (!service) return unusable('ServiceMissing', 'is missing', SAME_IN_NGINX);
+  if (!service) return { ...unusable('ServiceMissing', 'is missing', SAME_IN_NGINX), isMissing: true };
   const servicePort = findTcpPort(service, target.servicePort ?? port);
   if (service.spec?.type !== 'ExternalName') {
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`, SAME_IN_NGINX);

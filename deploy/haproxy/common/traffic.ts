@@ -11,8 +11,11 @@ export function gatewayEntryPoint(namespace: string, name: string, port: number)
 /** @param message A cause, a semicolon and a fix. It may start with the field. */
 export function declareFault(traffic: Traffic, message: string, fault: Omit<TrafficFault, 'cause' | 'fix'>): void {
   const text = message.startsWith(fault.field) ? message.slice(fault.field.length).replace(/^:? /, '') : message;
-  const end = text.lastIndexOf('; ');
-  traffic.fault(
-    end === -1 ? { ...fault, cause: text } : { ...fault, cause: text.slice(0, end), fix: text.slice(end + 2) },
-  );
+  traffic.fault({ ...fault, ...causeAndFix(text) });
+}
+
+/** @param message A cause, and optionally a semicolon and a fix. */
+export function causeAndFix(message: string): Pick<TrafficFault, 'cause' | 'fix'> {
+  const end = message.lastIndexOf('; ');
+  return end === -1 ? { cause: message } : { cause: message.slice(0, end), fix: message.slice(end + 2) };
 }

@@ -5,7 +5,7 @@ import type { ObjectReference } from '../common/gateway-api.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { isGranted } from '../common/reference-grants.js';
-import { type Candidate, covers } from '../tls/certificate-choice.js';
+import { type Candidate, covers, isStandIn } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { leafOf, secretProblem } from '../tls/secret.js';
 import { securityLevel } from '../tls/security-level.js';
@@ -59,7 +59,7 @@ export function readCertificates(instance: ListenerOwner, listener: ListenerSpec
     listener.lacksCertificate = true;
   } else if (hostname) {
     const fits = (one: Candidate) =>
-      covers(one, hostname) || [...one.names].some((other) => matchesName(listener, other));
+      isStandIn(one) || covers(one, hostname) || [...one.names].some((other) => matchesName(listener, other));
     if (!candidates.some(fits)) {
       warn(
         instance,

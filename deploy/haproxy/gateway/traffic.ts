@@ -1,7 +1,7 @@
 // Declares the listeners and faults of a Gateway or ListenerSet, for traffic impacts and `explain --url`.
 import type { TrafficFailure, TrafficListener } from 'rendergate';
 import type { Instance } from '../common/instance.js';
-import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
+import { causeAndFix, declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { keptHostsOf } from './kept-hosts.js';
 import { isValid } from './listeners.js';
 import { isStream, usesTls } from './protocols.js';
@@ -34,7 +34,7 @@ export function declareListeners(
         ? undefined
         : {
             status: isStream(listener) ? undefined : scheme && 404,
-            cause: (cause ?? own[0])?.message ?? 'the listener is not served',
+            ...causeAndFix((cause ?? own[0])?.message ?? 'the listener is not served'),
           };
     const record: TrafficListener = {
       ...{

@@ -4,7 +4,7 @@ import { isName, listOf } from '../common/fields.js';
 import { parseHost, wildcardOf } from '../common/hostnames.js';
 import { SAME_IN_NGINX, warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
-import { aliasRank, type Candidate, chooseCertificates, covers } from '../tls/certificate-choice.js';
+import { aliasRank, type Candidate, chooseCertificates, covers, isStandIn } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { isPlaceholder, leafOf } from '../tls/secret.js';
 import { publishServerFile, type SecretFile } from '../tls/secret-files.js';
@@ -102,7 +102,7 @@ function claimHost(
 
 function warnIfNotCovered(instance: IngressInstance, entry: Candidate, hosts: string[]): void {
   const [first, ...others] = hosts.filter((host) => !covers(entry, host));
-  if (first === undefined || entry.keyType === undefined) return;
+  if (first === undefined || entry.keyType === undefined || isStandIn(entry)) return;
   const more = others.length > 0 ? ` and ${others.length} more` : '';
   warn(
     instance,

@@ -29,7 +29,7 @@ export function resolvedTargetOf(instance: Instance, ref: BackendRef, viaCluster
 export function ingressUpstream(instance: Instance, ref: BackendRef, settings: Settings): Upstream {
   if (settings.blocked) return emptyUpstream(targetOf(instance, ref));
   const target = resolvedTargetOf(instance, ref, settings.serviceUpstream);
-  const { servers: found, draining, problem } = lookUpServers(instance, target, settings.serviceUpstream);
+  const { servers: found, ...rest } = lookUpServers(instance, target, settings.serviceUpstream);
   const servers = settings.upstreamHashBy || settings.loadBalance?.usesIds ? withStableIds(found) : found;
   // ingress-nginx does not read appProtocol.
   const protocol = settings.backendProtocol ?? (settings.nginx ? 'http' : protocolOf(instance, target));
@@ -43,11 +43,11 @@ export function ingressUpstream(instance: Instance, ref: BackendRef, settings: S
         SAME_IN_NGINX,
       );
     }
-    return { ...upstreamOf(instance, target, servers, protocol), draining, problem };
+    return { ...upstreamOf(instance, target, servers, protocol), ...rest };
   }
   const files = tlsFilesOf(instance, settings);
   if (!files) return { ...emptyUpstream(target), problem: 'the Secret of proxy-ssl-secret cannot be used' };
-  const upstream = { ...upstreamOf(instance, target, servers, protocol, { ...files, name, sni }), draining, problem };
+  const upstream = { ...upstreamOf(instance, target, servers, protocol, { ...files, name, sni }), ...rest };
   return settings.backendProtocol === 'h2-tls' ? withHttp1WebSockets(upstream) : upstream;
 }
 

@@ -26,7 +26,7 @@ export function declareConnectionBackends(traffic: Traffic, backends: Passthroug
       service: serviceTitle(upstream.target),
       access: access.length > 0 ? access : undefined,
       actions: actions.length > 0 ? actions : undefined,
-      failure: upstream.problem === undefined ? undefined : { cause: upstream.problem },
+      failure: upstream.problem === undefined ? undefined : { cause: upstream.problem, isMissing: upstream.isMissing },
     });
   }
 }

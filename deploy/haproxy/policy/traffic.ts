@@ -30,7 +30,7 @@ export function upstreamActions(upstream: Backend['upstream']): TrafficAction[] 
 }
 
 function failureOf({ policy, upstream }: Backend): TrafficFailure | undefined {
-  if (policy.blocked) return { status: 403, cause: 'an access rule cannot be enforced; see the Events' };
+  if (policy.blocked) return { status: 403, cause: 'an access rule cannot be enforced', fix: 'see the Events' };
   for (const feature of FEATURES) {
     const failure = feature.failure?.(policy);
     if (failure) return failure;
@@ -41,5 +41,7 @@ function failureOf({ policy, upstream }: Backend): TrafficFailure | undefined {
 
 function upstreamFailure(upstream: Upstream | undefined): TrafficFailure | undefined {
   if (!upstream) return { status: 500, cause: 'no valid backend' };
-  return upstream.problem === undefined ? undefined : { status: 503, cause: upstream.problem };
+  return upstream.problem === undefined
+    ? undefined
+    : { status: 503, cause: upstream.problem, isMissing: upstream.isMissing };
 }

@@ -2,7 +2,7 @@
 import type { TrafficFailure, TrafficRoute } from 'rendergate';
 import { backendNameFor } from '../backend-tls/identities.js';
 import { describeProblem, type RouteProblem } from '../common/problems.js';
-import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
+import { causeAndFix, declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isChallengePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
 import { INVALID_AUTH_SECRET } from './access.js';
@@ -80,7 +80,7 @@ function failureOf({ field }: RouteRule, { invalid, rejection, unresolved }: Rou
   const cause = problem
     ? withoutStatus(describeProblem(problem))
     : `${field}.backendRefs: no backend has a weight above 0`;
-  return { status: 500, cause: cause.slice(0, MAX_CAUSE_LENGTH) };
+  return { status: 500, ...causeAndFix(cause.slice(0, MAX_CAUSE_LENGTH)) };
 }
 
 /** The problems that no other object can repair. */

@@ -1,6 +1,6 @@
 // Declares the connections that a route takes, for traffic impacts and `explain --url`.
 import { includesHost } from '../common/hostnames.js';
-import { gatewayEntryPoint } from '../common/traffic.js';
+import { causeAndFix, gatewayEntryPoint } from '../common/traffic.js';
 import { declaredReach, EXACT_HOST_SCORE, hostScore } from '../features/host-ownership/reservations.js';
 import type { RouteInstance, RouteParent } from '../routes/types.js';
 import { RULE_FIELD } from './splits.js';
@@ -32,5 +32,5 @@ export function declareStreamRoute(instance: RouteInstance, parents: RouteParent
 function backendsOf(split: Split): { name: string; weight: number; failure?: { cause: string } }[] {
   const served = split.backends.filter(({ weight }) => weight > 0).map(({ name, weight }) => ({ name, weight }));
   const { name, rejected } = split;
-  return rejected ? [...served, { name, weight: rejected.weight, failure: { cause: rejected.cause } }] : served;
+  return rejected ? [...served, { name, weight: rejected.weight, failure: causeAndFix(rejected.cause) }] : served;
 }

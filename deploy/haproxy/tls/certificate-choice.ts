@@ -17,6 +17,11 @@ export function covers({ names }: Candidate, host: string): boolean {
   return names.has(host) || names.has(wildcardOf(host));
 }
 
+/** A command has put it in place of a certificate that it does not have. src/config/shipped-contract.ts has the name too. */
+export function isStandIn({ names }: Candidate): boolean {
+  return names.has('assumed.invalid');
+}
+
 /** The certificates to serve for a host, at most one of each key type. If none covers the host, the first is served. */
 export function chooseCertificates<T extends Candidate>(host: string, candidates: T[]): T[] {
   const covering = candidates.filter((candidate) => covers(candidate, host));

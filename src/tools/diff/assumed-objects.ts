@@ -1,6 +1,7 @@
 // Stand-ins for the Services, Secrets and CA bundles that charts and operators create, so that no repository has them.
 import { entriesOf, ownValue, valueAt } from '../../config/schema-issues.js';
 import type { RenderConfig } from '../../config/render-config.js';
+import { ASSUMED_NAME } from '../../config/shipped-contract.js';
 import { asString, mappingsAt } from '../../input/gateway/references.js';
 import type { InputObject } from '../../input/read-input.js';
 import { titleOf } from '../../input/summary.js';
@@ -38,9 +39,15 @@ const PASSWORD_HASH = `$5$assumed$${'A'.repeat(43)}`;
 const FIRST_NAMED_PORT = 60_000;
 
 /** Stand-ins for what `objects` refer to and do not contain. */
-export async function assumeObjects(objects: readonly Stored[], config: RenderConfig): Promise<Assumed> {
+export async function assumeObjects(
+  objects: readonly Stored[],
+  config: RenderConfig,
+  isWanted: (reference: Reference) => boolean = () => true,
+): Promise<Assumed> {
   const existing = new Set(objects.map(titleOf));
-  const missing = [...groupBy(objects.flatMap(referencesOf), titleOf)].filter(([title]) => !existing.has(title));
+  const missing = [...groupBy(objects.flatMap(referencesOf).filter(isWanted), titleOf)].filter(
+    ([title]) => !existing.has(title),
+  );
   const accepts = acceptsOf(config.watchedResources);
   const assumed: ObjectChange[] = [];
   for (const [, references] of missing) {
@@ -141,17 +148,14 @@ let keyPair: ReturnType<typeof generateKeyPair> | undefined;
 
 async function generateKeyPair(): Promise<{ readonly cert: string; readonly private: string }> {
   const { default: selfsigned } = await import('selfsigned');
-  return selfsigned.generate([{ name: 'commonName', value: 'assumed.invalid' }], {
+  return selfsigned.generate([{ name: 'commonName', value: ASSUMED_NAME }], {
     keyType: 'ec',
     algorithm: 'sha256',
     notBeforeDate: new Date('2020-01-01'),
     notAfterDate: new Date('2049-01-01'),
-    extensions: [{ name: 'basicConstraints', cA: true }],
+    extensions: [
+      { name: 'basicConstraints', cA: true },
+      { name: 'subjectAltName', altNames: [{ type: 2, value: ASSUMED_NAME }] },
+    ],
   });
-}
-
-/** The names in an assumed certificate are unknown, so a warning about them says nothing. */
-export function isAboutAssumedNames(warning: string, titles: readonly string[]): boolean {
-  const [match, secret = 'Secret '] = /(Secret \S+) does not cover|no certificate covers/.exec(warning) ?? [];
-  return match !== undefined && titles.some((title) => title.startsWith(secret));
 }

@@ -6,7 +6,6 @@ import { ALL_IMPACTS } from '../offline/impact.js';
 import { reloadOf } from '../offline/reload.js';
 import type { ReviewContext } from '../review/review-object.js';
 import { applyChanges, reviewInFinalState } from './apply-changes.js';
-import { isAboutAssumedNames } from './assumed-objects.js';
 import type { TreeChanges } from './changes.js';
 import type { Comparison } from './report.js';
 import { restrictionsOf } from './restrictions.js';
@@ -38,8 +37,6 @@ export async function compareForRendergate(
   const { impacts, isDeclared } = await host.request('impactSinceMark', { limit: ALL_IMPACTS, restrictions });
   const reload = reloadOf(before.files, after.files, config, await runtime.checker.probeVersion?.());
   await reviewInFinalState(results, context);
-  for (const [change, result] of results)
-    results.set(change, { ...result, warnings: result.warnings.filter((one) => !isAboutAssumedNames(one, assumed)) });
   const declared = [...before.declared, ...after.declared].filter(({ fault }) => fault === undefined);
   const served = new Set(declared.map(({ object }) => titleOf(object)));
   return { results, impacts, isDeclared, reload, served, problems: new Map(), assumed, errors, notes };
