@@ -68,7 +68,8 @@ export function violation(importer, imported) {
   if (from === 'render' && fromPart === 'protocol')
     return 'render/protocol is shared by both threads and imports from neither.';
   const onMainThread = from !== 'render' || fromPart === 'host';
-  if (onMainThread === (toPart === 'host')) return undefined;
+  // Commands trace requests in the declarations of route reports, without a render thread.
+  if (onMainThread === (toPart === 'host') || (from === 'tools' && toPart === 'traffic')) return undefined;
   return onMainThread
     ? 'Main-thread code imports only render/host and render/protocol.'
     : 'Render-thread code may not import render/host.';

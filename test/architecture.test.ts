@@ -60,10 +60,11 @@ it('lets only the listed modules know the shipped templates', () => {
     'dataplane/runtime/plan-servers.ts',
     'dataplane/tracing/span-sample.ts',
     'dataplane/tracing/tracing.ts',
+    'render/report/marked-root.ts',
+    'render/traffic/endpoints.ts',
     'template/raw-directives.ts',
-    'tools/explain/endpoints.ts',
+    'tools/diff/assumed-objects.ts',
     'tools/host-ownership.ts',
     'tools/migrate/outages.ts',
-    'tools/routes/absent-routes.ts',
   ]);
 });

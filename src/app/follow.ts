@@ -14,11 +14,13 @@ import { MetricFactory } from '../server/metric-factory.js';
 import { createMetrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
 import { watchFollowerMemory } from './memory-watch.js';
-import { apiClient } from './startup/open-cluster.js';
+import { apiClient } from './startup/kube-options.js';
 import { openFolder } from './startup/open-folder.js';
 import { orClose } from '../util/or-close.js';
 import { openReloader, type ReloadFlags } from './startup/open-reloader.js';
 import { ownNamespace } from '../util/own-namespace.js';
+import { packageVersion } from '../util/package-root.js';
+import type { FollowerFacts } from './pod-facts.js';
 
 export interface FollowOptions extends ReloadFlags {
   readonly namespace?: string;
@@ -123,6 +125,11 @@ export async function follow(options: FollowOptions): Promise<void> {
         { name: 'leader', check: () => leaderNote(leader.secondsSinceSeen) },
       ],
       occurrence: () => ({ ...progress.report, version }),
+      facts: (): FollowerFacts => ({
+        version: packageVersion(),
+        problem: problem(),
+        isForbidden: follower.isForbidden,
+      }),
       metrics,
       log,
     }),

@@ -35,6 +35,8 @@ import { openSiblings, type SiblingFlags } from './startup/open-siblings.js';
 import { closeOpened, type Opened, startChecks, STARTING } from './startup/opened.js';
 import { type CertificateFlags, ownCertificate } from './startup/own-certificate.js';
 import { ownNamespace } from '../util/own-namespace.js';
+import { packageVersion } from '../util/package-root.js';
+import type { ServerFacts } from './pod-facts.js';
 import { quarantineInCluster, type QuarantineStore } from './quarantine-store.js';
 import { readyChecks, type ReadyParts } from './ready-checks.js';
 import { refreshGauges } from './refresh-gauges.js';
@@ -152,7 +154,20 @@ async function openService(
   const siblings = (opened.siblings = await openSiblings(options, client, ca, log));
   const { host, healthPort } = options;
   const live = [{ name: 'ping', check: () => ({ ok: true }) as const }];
-  const health = (opened.health = await startHealthServer({ host, healthPort, live, ready: STARTING, metrics, log }));
+  // `published` exists before the iterations do.
+  const facts = (): ServerFacts => ({
+    version: packageVersion(),
+    ...(opened.iterations && { ...opened.iterations.facts, published: published?.() }),
+  });
+  const health = (opened.health = await startHealthServer({
+    host,
+    healthPort,
+    live,
+    ready: STARTING,
+    facts,
+    metrics,
+    log,
+  }));
   const events = await openReplicaEvents(client, namespace, metrics, log);
   opened.watches.push(events);
   const reports = (opened.reports = new ReviewReports((record) => {
@@ -166,7 +181,7 @@ async function openService(
   };
   // The callback first runs after a reload, when `iterations` exists.
   const versions = new VersionWatch(() => checkerVersion(iterations.current), log);
-  const publishing = await openPublishing(options, client, log, {
+  const { published, ...publishing } = await openPublishing(options, client, log, {
     registry: metrics.registry,
     eachTerm: (listener) => leaderTasks.eachTerm(listener),
     isCurrent: () => opened.iterations?.current?.hasPublishedEndpoints === true,

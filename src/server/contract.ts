@@ -30,3 +30,10 @@ export interface HealthCheck {
   /** For `/readyz/<name>?own`: the result without probing other replicas. Siblings ask for this. */
   readonly own?: () => HealthResult;
 }
+
+/** The answer of /readyz?output=json. Its status is always 200. */
+export interface HealthDocument<Facts = object> {
+  /** `note` is the reason of a check that fails. */
+  readonly checks: readonly { readonly name: string; readonly passes: boolean; readonly note?: string | undefined }[];
+  readonly facts?: Facts | undefined;
+}

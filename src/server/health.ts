@@ -1,5 +1,5 @@
 import { messageOf } from '../util/system-error.js';
-import type { HealthCheck, HealthResult } from './contract.js';
+import type { HealthCheck, HealthDocument, HealthResult } from './contract.js';
 
 export interface HealthReport {
   readonly status: 200 | 500;
@@ -42,6 +42,18 @@ export async function singleReport(check: HealthCheck, timeoutMs = CHECK_TIMEOUT
   const result = await run(check, timeoutMs);
   if (result.ok) return { status: 200, text: `ok${noteOf(result)}` };
   return { status: 500, text: `internal server error: ${oneLine(result.reason)}\n` };
+}
+
+export async function healthDocument(
+  checks: readonly HealthCheck[],
+  facts: object | undefined,
+): Promise<HealthDocument> {
+  const entries = checks.map(async (check) => {
+    const result = await run(check, CHECK_TIMEOUT_MS);
+    const note = result.ok ? result.note : result.reason;
+    return { name: check.name, passes: result.ok, note: note && oneLine(note) };
+  });
+  return { checks: await Promise.all(entries), facts };
 }
 
 interface Entry {

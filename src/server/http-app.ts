@@ -10,7 +10,7 @@ import { systemErrorCode } from '../util/system-error.js';
 import type { CallerRefusal } from './client-certificates.js';
 import type { HealthCheck, ReviewHandler } from './contract.js';
 import { exposition } from './exposition.js';
-import { rootReport, singleReport } from './health.js';
+import { healthDocument, rootReport, singleReport } from './health.js';
 import type { HealthReport } from './health.js';
 import { type Metrics, type Route, ROUTES } from './metrics.js';
 import { BodyBudget, declaresTooMuch, readBody } from './request-body.js';
@@ -24,6 +24,8 @@ export interface AppOptions {
   readonly log: Logger;
   /** In `rendergate follow`: the JSON for /occurrence, which reports what its HAProxy runs. */
   readonly occurrence?: (() => object) | undefined;
+  /** For /readyz?output=json. */
+  readonly facts?: (() => object) | undefined;
   /** Absent on the plain port, which answers health and metrics only. */
   readonly validate?: {
     readonly review: ReviewHandler;
@@ -50,7 +52,7 @@ export function createApp(options: AppOptions): Express {
   });
   if (options.validate !== undefined) mountValidate(app, options.validate);
   mountHealth(app, 'livez', () => options.live);
-  mountHealth(app, 'readyz', () => options.ready);
+  mountHealth(app, 'readyz', () => options.ready, options.facts);
   mountMetrics(app, options.metrics);
   if (options.occurrence !== undefined) mountOccurrence(app, options.occurrence);
   app.use((req, res) => refuse(req, res, 404, 'there is nothing at this path'));
@@ -119,8 +121,15 @@ function goneSignal(res: Response): AbortSignal {
   return controller.signal;
 }
 
-function mountHealth(app: Express, endpoint: 'livez' | 'readyz', checks: () => readonly HealthCheck[]): void {
+function mountHealth(
+  app: Express,
+  endpoint: 'livez' | 'readyz',
+  checks: () => readonly HealthCheck[],
+  facts?: () => object,
+): void {
   app.get(`/${endpoint}`, async (req, res) => {
+    if (req.query['output'] === 'json')
+      return sendText(res, 200, JSON_TYPE, JSON.stringify(await healthDocument(checks(), facts?.())));
     const query = { verbose: 'verbose' in req.query, exclude: strings(req.query['exclude']) };
     sendReport(res, await rootReport(endpoint, checks(), query));
   });

@@ -101,7 +101,9 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
 
 /** Listens on the plain port, or on a free one for 0. Rejects if the port is in use. */
 export async function startHealthServer(
-  options: Probes & Pick<ServerOptions, 'host'> & Pick<AppOptions, 'occurrence'> & { readonly healthPort: number },
+  options: Probes &
+    Pick<ServerOptions, 'host'> &
+    Pick<AppOptions, 'occurrence' | 'facts'> & { readonly healthPort: number },
 ): Promise<HealthServer> {
   const drain = createDrain();
   let ready = [...options.ready, drain.check];

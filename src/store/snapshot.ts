@@ -1,4 +1,5 @@
 import sortedBTree from 'sorted-btree';
+import differences from 'sorted-btree/extended/diffAgainst.js';
 import type { Path } from './json-path.js';
 import type { StoredObject } from './canonical.js';
 
@@ -9,6 +10,14 @@ export type BTree<V> = InstanceType<typeof BTree<string, V>>;
 /** An empty tree. Its keys are strings, always: the tree's own order has to look at the type of every key first. */
 export function emptyTree<V>(): BTree<V> {
   return new BTree<string, V>(undefined, byCodeUnit);
+}
+
+/** The keys whose values are not identical. Shared nodes are skipped. */
+export function changedKeys<V>(before: BTree<V>, after: BTree<V>): readonly string[] {
+  const keys: string[] = [];
+  const note = (key: string): void => void keys.push(key);
+  differences.default<string, V, never>(before, after, note, note, note);
+  return keys;
 }
 
 /** One for all trees: those with different ones can't be compared. */

@@ -3,7 +3,8 @@ import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { HealthCheck, HealthResult } from '../../server/contract.js';
 import type { AcceptedConfig } from '../accepted/accepted-config.js';
-import { type ConfigRevision, REVISION_CHECK, revisionNote } from './config-revision.js';
+import type { ServerFacts } from '../pod-facts.js';
+import type { ConfigRevision } from './config-revision.js';
 import type { Iteration } from './iteration.js';
 import { type Candidate, FALLBACK, IterationSwap, type Outcome } from './iteration-swap.js';
 import type { Cause } from './trial.js';
@@ -85,9 +86,13 @@ export abstract class FollowedConfig {
 
   /** Entries of /readyz. */
   get checks(): readonly HealthCheck[] {
-    const own = { name: 'render-config', check: () => this.#health() };
-    const note = (): HealthResult => ({ ok: true, ...(this.revision && { note: revisionNote(this.revision) }) });
-    return this.revision === undefined ? [own] : [own, { name: REVISION_CHECK, check: note }];
+    return [{ name: 'render-config', check: () => this.#health() }];
+  }
+
+  get facts(): Pick<ServerFacts, 'configuration' | 'newest' | 'reportProblem'> {
+    const { generation } = this.swap;
+    const configuration = generation === undefined ? undefined : nameOf(generation);
+    return { configuration, newest: this.revision, reportProblem: this.current?.routeReports?.problem };
   }
 
   /** Undefined if the source is not in the cluster. */

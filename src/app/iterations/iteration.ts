@@ -6,6 +6,7 @@ import type { ReconcileReport } from '../../reconcile/coordinator.js';
 import type { ClusterReports } from '../cluster-reports.js';
 import { Owners, type OwnNames } from '../outage/owners.js';
 import { orClose } from '../../util/or-close.js';
+import type { RouteReports } from '../route-reports.js';
 import { TrialQuarantine } from './trial-quarantine.js';
 import { createRuntime, type Runtime, type RuntimeOptions } from '../runtime.js';
 
@@ -13,6 +14,7 @@ export interface IterationOptions extends RuntimeOptions {
   readonly cluster: Cluster;
   /** Writes statuses and Events. Undefined without a cluster. */
   readonly reports?: ClusterReports | undefined;
+  readonly routeReports?: RouteReports | undefined;
   /** Follows the watches for the applier. */
   readonly applyCache?: ClusterSink;
 }
@@ -41,6 +43,7 @@ export class Iteration {
     private readonly reports: ClusterReports | undefined,
     private readonly owners: Owners,
     private readonly quarantine: TrialQuarantine | undefined,
+    readonly routeReports: RouteReports | undefined,
   ) {
     void synced.then(() => (this.#isSynced = true));
   }
@@ -58,7 +61,7 @@ export class Iteration {
 
   /** Starts the watches and the render thread. Nothing is rendered before `start`, or published before `lead`. */
   static async open(options: IterationOptions): Promise<Iteration> {
-    const { config, cluster, log, reports, applyCache } = options;
+    const { config, cluster, log, reports, routeReports, applyCache } = options;
     // Changes that arrive before the runtime exists are replayed to it.
     const early: ((runtime: Runtime) => void)[] = [];
     let dispatch = (deliver: (runtime: Runtime) => void): void => void early.push(deliver);
@@ -87,6 +90,7 @@ export class Iteration {
         isOnTrial: () => iteration.isOnTrial,
         ...(reports === undefined ? {} : { outcome: reports }),
         onReconcile: (report) => {
+          if (report.result === 'published' || report.result === 'unchanged') routeReports?.published();
           options.onReconcile?.(report);
           iteration.onReport(report);
         },
@@ -95,7 +99,16 @@ export class Iteration {
     );
     dispatch = (deliver) => deliver(runtime);
     early.forEach(dispatch);
-    const iteration: Iteration = new Iteration(config, cluster, runtime, synced, reports, owners, quarantine);
+    const iteration: Iteration = new Iteration(
+      config,
+      cluster,
+      runtime,
+      synced,
+      reports,
+      owners,
+      quarantine,
+      routeReports,
+    );
     return iteration;
   }
 
@@ -123,7 +136,9 @@ export class Iteration {
 
   /** Publishes and writes to the cluster until the term ends or the iteration stops. */
   lead(term: AbortSignal): void {
-    this.reports?.lead(AbortSignal.any([term, this.#stopping.signal]));
+    const signal = AbortSignal.any([term, this.#stopping.signal]);
+    this.reports?.lead(signal);
+    this.routeReports?.lead(this.runtime.host, signal);
     this.runtime.coordinator.lead(term);
   }
 

@@ -2,21 +2,14 @@ import type { ApiClient } from '../../cluster/client/api-client.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { acceptsOf, EmbeddedCluster } from '../../manifests/embedded-cluster.js';
 import { KubeCluster } from '../../cluster/watch/kube-cluster.js';
-import { messageOf } from '../../util/system-error.js';
 import { appliedResources, inNamespace } from '../../config/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { UsageError } from '../../util/usage-error.js';
 import { ownNamespace } from '../../util/own-namespace.js';
+import { apiClient, type KubeOptions } from './kube-options.js';
 
-export interface ClusterOptions {
+export interface ClusterOptions extends KubeOptions {
   readonly resources?: string;
-  readonly kube?: boolean;
-  readonly kubeconfig?: string;
-  readonly context?: string;
-  /** The namespace of this installation. Default: the Pod's, or `rendergate`. */
-  readonly namespace?: string;
-  /** Seconds. */
-  readonly apiTimeout?: number;
 }
 
 export interface OpenedCluster {
@@ -58,22 +51,4 @@ function kubeCluster(client: ApiClient, config: RenderConfig, own: string): Clus
   const resources = inNamespace(own, config.watchedResources);
   const applied = inNamespace(own, appliedResources(config));
   return new KubeCluster(client, resources, { applied });
-}
-
-/** Throws UsageError where there is no usable kubeconfig. */
-export async function apiClient({
-  kubeconfig,
-  context,
-  apiTimeout,
-}: Omit<ClusterOptions, 'resources'>): Promise<ApiClient> {
-  // Loaded only here: Kubernetes' client takes half a second and 130 MB, which a directory of manifests need not pay.
-  const { ApiClient } = await import('../../cluster/client/api-client.js');
-  try {
-    return new ApiClient({ kubeconfig, context, answerMs: apiTimeout === undefined ? undefined : apiTimeout * 1000 });
-  } catch (error) {
-    // The later lines of a YAML error quote the file, which holds credentials.
-    const [reason] = messageOf(error).split('\n');
-    const from = kubeconfig === undefined ? '' : `--kubeconfig ${kubeconfig}: `;
-    throw new UsageError(`cannot connect to a cluster: ${from}${reason}`);
-  }
 }

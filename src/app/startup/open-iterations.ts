@@ -16,7 +16,9 @@ import { Iteration } from '../iterations/iteration.js';
 import type { OpenedCluster } from './open-cluster.js';
 import { ownNamespace } from '../../util/own-namespace.js';
 import { resourceApplier } from './open-applier.js';
+import type { RouteReports } from '../route-reports.js';
 import type { RuntimeOptions } from '../runtime.js';
+import { packageVersion } from '../../util/package-root.js';
 
 export interface ConfigFlags {
   /** The file or directory of the configuration. Empty if it was built in memory. */
@@ -25,6 +27,8 @@ export interface ConfigFlags {
   readonly renderConfig?: string;
   /** The name of the ConfigMap in this namespace that is mounted at `config`. */
   readonly configMap?: string;
+  /** Write RouteReports, which the ClusterRole of this name owns. */
+  readonly routeReports?: string;
   readonly namespace?: string;
 }
 
@@ -67,6 +71,7 @@ export async function openIterations(
       ...applier,
       log: ofLog,
       reports,
+      routeReports: await openRouteReports(of, flags, client, ofLog),
       onCheck: metrics.recordCheckerRun.bind(metrics),
       onReconcile: (report) => {
         shared.onReconcile?.(report);
@@ -103,6 +108,20 @@ export async function openIterations(
     throw new UsageError('--render-config needs a cluster: pass --kube or --kubeconfig');
   const { FollowedObject } = await import('../iterations/followed-object.js');
   return monitored(new FollowedObject({ ...options, ...followed, client }), metrics);
+}
+
+async function openRouteReports(
+  config: RenderConfig,
+  { routeReports: owner, renderConfig, namespace }: ConfigFlags,
+  client: ApiClient | undefined,
+  log: Logger,
+): Promise<RouteReports | undefined> {
+  if (owner === undefined) return undefined;
+  if (client === undefined) throw new UsageError('--route-reports needs a cluster: pass --kube or --kubeconfig');
+  const { RouteReports } = await import('../route-reports.js');
+  const configuration = renderConfig === undefined ? 'mounted files' : 'RenderConfig object';
+  const install = ownNamespace(namespace);
+  return new RouteReports({ config, configuration, client, install, owner, version: packageVersion(), log });
 }
 
 function monitored(followed: FollowedConfig, metrics: Metrics): FollowedConfig {

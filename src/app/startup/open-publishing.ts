@@ -5,6 +5,7 @@ import { UsageError } from '../../util/usage-error.js';
 import { openReloader, type ReloadFlags, type ReloadObservers } from './open-reloader.js';
 import { ownNamespace } from '../../util/own-namespace.js';
 import type { LeaderTasks } from '../leader-tasks.js';
+import type { ServerFacts } from '../pod-facts.js';
 import type { RuntimeOptions } from '../runtime.js';
 
 export interface PublishFlags extends ReloadFlags {
@@ -18,6 +19,10 @@ export interface PublishFlags extends ReloadFlags {
 export interface PublishObservers extends ReloadObservers, Pick<LeaderTasks, 'eachTerm'> {
   /** Whether this replica has published the cluster's endpoints as they are now. */
   readonly isCurrent: () => boolean;
+}
+
+export interface Publishing extends Pick<RuntimeOptions, 'publishTo' | 'reloader'> {
+  readonly published?: () => ServerFacts['published'];
 }
 
 export interface NamespacedName {
@@ -35,7 +40,7 @@ export async function openPublishing(
   client: ApiClient | undefined,
   log: Logger,
   observers: PublishObservers,
-): Promise<Pick<RuntimeOptions, 'publishTo' | 'reloader'>> {
+): Promise<Publishing> {
   const { publishSecret, followers } = flags;
   const reloader = openReloader(flags, log, observers);
   if (publishSecret === undefined && followers !== undefined)
@@ -51,9 +56,10 @@ export async function openPublishing(
   const currentDigest = (): string | undefined => (observers.isCurrent() ? publisher.digest : undefined);
   observers.eachTerm((term) => void sendHeartbeats(target, currentDigest, term));
   const publishTo = [publisher];
-  if (followers === undefined) return { publishTo, reloader };
+  const published = () => publisher.index && { occurrence: publisher.index.occurrence, digest: publisher.index.digest };
+  if (followers === undefined) return { publishTo, reloader, published };
   const { Followers } = await import('../../dataplane/follow/followers.js');
   const { namespace = own, name: service } = followers;
   const asked = { followers: new Followers({ client, namespace, service }), published: () => publisher.digest };
-  return { publishTo, reloader: new FollowersReloader({ ...asked, onRunning: observers.onRunning, log }) };
+  return { publishTo, published, reloader: new FollowersReloader({ ...asked, onRunning: observers.onRunning, log }) };
 }

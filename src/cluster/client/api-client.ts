@@ -23,6 +23,8 @@ export interface ApiCall {
 export interface ApiClientOptions extends KubeconfigOptions {
   /** The timeout for the response headers, and for a pause in the body. The default is 30 s. */
   readonly answerMs?: number | undefined;
+  /** Replaces the impersonation of the kubeconfig. */
+  readonly impersonate?: { readonly user: string; readonly groups?: readonly string[] | undefined } | undefined;
 }
 
 const JSON_TYPE = 'application/json';
@@ -44,12 +46,15 @@ export class ApiClient {
   #pool: { readonly dispatcher: Dispatcher; readonly tls: TlsSettings } | undefined;
 
   /** Throws if the kubeconfig is missing or unreadable, or lacks the context. */
-  constructor({ answerMs = ANSWER_MS, ...source }: ApiClientOptions = {}) {
+  constructor({ answerMs = ANSWER_MS, impersonate, ...source }: ApiClientOptions = {}) {
     this.#answerMs = answerMs;
     this.silenceMs = answerMs * WATCH_SILENCE_FACTOR;
     const { cluster, user, namespace = 'default' } = loadKubeconfig(source);
     this.namespace = namespace;
-    this.#credentials = new CredentialSource({ cluster, user });
+    this.#credentials = new CredentialSource({
+      cluster,
+      user: impersonate ? { ...user, as: impersonate.user, 'as-groups': [...(impersonate.groups ?? [])] } : user,
+    });
     this.#proxyUrl = cluster['proxy-url'];
     this.server = cluster.server.replace(/\/+$/, '');
   }

@@ -48,7 +48,10 @@ export function resourcePath({
   return `${apiVersion.includes('/') ? '/apis' : '/api'}/${apiVersion}/${within}${resource}`;
 }
 
-export function selectorQuery({ labelSelector, fieldSelector }: ListTarget): Readonly<Record<string, string>> {
+export function selectorQuery({
+  labelSelector,
+  fieldSelector,
+}: Pick<ListTarget, 'labelSelector' | 'fieldSelector'>): Readonly<Record<string, string>> {
   return {
     ...(labelSelector === undefined ? {} : { labelSelector }),
     ...(fieldSelector === undefined ? {} : { fieldSelector }),

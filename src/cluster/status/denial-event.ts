@@ -20,3 +20,22 @@ export function parseDenialNote(note: string): Denial | undefined {
   const [found, user = '', operation = '', object = '', message = ''] = NOTE.exec(note) ?? [];
   return found === undefined ? undefined : { user, operation, object, message };
 }
+
+export type RecordedDenial = Denial & { readonly time: string; readonly count: number };
+
+export interface DenialEvent {
+  readonly note?: string | undefined;
+  readonly eventTime?: string | undefined;
+  readonly series?: { readonly count: number; readonly lastObservedTime: string } | undefined;
+  readonly regarding?: { readonly namespace?: string } | undefined;
+}
+
+/** The newest first. */
+export function deniedIn(events: readonly DenialEvent[]): readonly RecordedDenial[] {
+  return events
+    .flatMap(({ note = '', eventTime = '', series }) => {
+      const denial = parseDenialNote(note);
+      return denial ? { time: series?.lastObservedTime ?? eventTime, count: series?.count ?? 1, ...denial } : [];
+    })
+    .sort((a, b) => b.time.localeCompare(a.time));
+}

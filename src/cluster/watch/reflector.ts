@@ -67,6 +67,7 @@ export class Reflector {
   #failures = 0;
   #problem: string | undefined;
   #fix: string | undefined;
+  #wasForbidden = false;
   #listed = false;
   #absence: Absence | undefined;
   #target: ListTarget;
@@ -110,6 +111,11 @@ export class Reflector {
   /** Why the list or watch is failing, with the fix if one is known. */
   get problem(): string | undefined {
     return this.#problem === undefined || this.#fix === undefined ? this.#problem : `${this.#problem}; ${this.#fix}`;
+  }
+
+  /** Whether `problem` is a 403. */
+  get lacksPermission(): boolean {
+    return this.#problem !== undefined && this.#wasForbidden;
   }
 
   start(): void {
@@ -318,6 +324,7 @@ export class Reflector {
     if (isGone) this.#version = undefined;
     this.#failures++;
     this.#problem = messageOf(error);
+    this.#wasForbidden = hasStatus(error, 403);
     const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
     const advice = this.#advice(error);
     this.#fix = advice.fix;

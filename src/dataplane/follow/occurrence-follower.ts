@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
+import { hasStatus } from '../../cluster/client/api-error.js';
 import { honorRetryAfter } from '../../cluster/client/retry-after.js';
 import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
@@ -40,6 +41,7 @@ export class OccurrenceFollower {
   #runsConfirmed = true;
   readonly #decoder = new OccurrenceDecoder((digest) => this.#part(digest, this.#closing.signal));
   #problem: string | undefined = 'no configuration has been published yet';
+  #wasForbidden = false;
   #work: Promise<void> | undefined;
   readonly #backoff = new Backoff();
   readonly #newer = new Notifier();
@@ -68,6 +70,11 @@ export class OccurrenceFollower {
   /** Why the newest occurrence is not applied or cannot be read, if so. */
   get problem(): string | undefined {
     return this.#problem ?? this.#reflector.problem;
+  }
+
+  /** Whether that is for lack of a permission. */
+  get isForbidden(): boolean {
+    return this.#problem === undefined ? this.#reflector.lacksPermission : this.#wasForbidden;
   }
 
   start(): void {
@@ -115,6 +122,7 @@ export class OccurrenceFollower {
         this.#markApplied(index);
       } catch (error) {
         if (signal.aborted) return;
+        this.#wasForbidden = hasStatus(error, 403);
         this.#failed(messageOf(error));
         // A newer index ends the wait at once.
         await this.#newer.wait(this.#backoff.next(), signal);

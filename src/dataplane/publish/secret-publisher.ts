@@ -57,6 +57,10 @@ export class SecretPublisher {
     this.#client = honorRetryAfter(options.client);
   }
 
+  get index(): OccurrenceIndex | undefined {
+    return this.#index;
+  }
+
   /** The digest of the last published occurrence. */
   get digest(): string | undefined {
     return this.#index?.digest;

@@ -74,9 +74,7 @@ export function effectNews(
     (key, is) => note(key, undefined, is),
     note,
   );
-  const statuses = [...objects].flatMap(([prefix, ref]) =>
-    statusNews(ref, statusOf(old, prefix), statusOf(after, prefix)),
-  );
+  const statuses = [...objects.values()].flatMap((ref) => statusNews(ref, statusOf(old, ref), statusOf(after, ref)));
   return { whole: before === undefined, statuses, events };
 }
 
@@ -96,12 +94,12 @@ function objectPrefix({ alias, namespace, name }: ObjectRef): string {
  * If several components patch an object's status, the first in canonical order wins as a whole. Merging their variants
  * could give a contradictory status.
  */
-function statusOf(index: EffectIndex, prefix: string): string | undefined {
-  let key = prefix;
-  for (;;) {
-    const next = index.nextHigherPair(key);
-    if (next === undefined || !next[0].startsWith(prefix)) return undefined;
-    if (next[1].status !== undefined) return next[1].status;
-    key = next[0];
-  }
+export function statusOf(index: EffectIndex, ref: ObjectRef): string | undefined {
+  return resultsOf(index, ref).find(({ status }) => status !== undefined)?.status;
+}
+
+/** In the canonical order of their components. */
+export function resultsOf(index: EffectIndex, ref: ObjectRef): readonly InstanceResult[] {
+  const prefix = objectPrefix(ref);
+  return index.getRange(prefix, `${prefix}\uffff`).map(([, result]) => result);
 }

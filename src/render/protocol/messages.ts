@@ -22,6 +22,7 @@ import type {
   QuarantineEntry,
   StoredQuarantine,
 } from './objects.js';
+import type { ReportApi } from './route-report.js';
 import type { TrafficApi } from './traffic.js';
 import type { ValidationApi } from './validation.js';
 
@@ -194,7 +195,7 @@ export interface ThreadStatus {
 }
 
 /** The body and the reply of each request. */
-export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi, TrafficApi, ValidationApi {
+export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportApi, RetryApi, TrafficApi, ValidationApi {
   /** Stores changes. `replace` first empties the named aliases. With `relist`, the changes are the complete list. */
   store: [
     {

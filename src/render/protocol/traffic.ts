@@ -7,6 +7,13 @@ export type Scheme = 'http' | 'https';
 export interface Failure {
   readonly status?: number | undefined;
   readonly cause: string;
+  readonly fix?: string | undefined;
+  /** The cause is an object that does not exist. */
+  readonly isMissing?: boolean | undefined;
+}
+
+export function failureText({ cause, fix }: Failure): string {
+  return fix === undefined ? cause : `${cause}; ${fix}`;
 }
 
 export interface AccessRule {
@@ -42,6 +49,11 @@ export interface Action {
 
 export interface NamedObject extends ObjectRef {
   readonly kind: string;
+}
+
+/** Such as "Ingress shop/web, spec.rules[0]". */
+export function fieldOf({ kind, namespace, name }: Omit<NamedObject, 'alias'>, field?: string): string {
+  return `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}${field === undefined ? '' : `, ${field}`}`;
 }
 
 export interface AnswerBackend {
@@ -195,20 +207,7 @@ export interface DeclaredRoute {
   readonly shadowed?: { readonly by: NamedObject | undefined; readonly field: string | undefined };
 }
 
-export interface RouteList {
-  readonly routes: readonly DeclaredRoute[];
-  readonly faults: readonly {
-    readonly object: NamedObject;
-    readonly field: string;
-    readonly cause: string;
-    readonly fix?: string;
-    readonly omitsRoutes?: boolean;
-  }[];
-}
-
 export interface TrafficApi {
-  /** The routes of the accepted root. Null if the configuration declares no traffic. */
-  listRoutes: [null, RouteList | null];
   /** The impact of a review's change. */
   reviewImpact: [{ readonly render: number; readonly limit?: number }, ImpactReport];
   /** Remembers what the accepted root serves, for `impactSinceMark`. */
@@ -220,9 +219,6 @@ export interface TrafficApi {
   ];
   /** An entry for each object of the accepted root that serves requests, and one for each cause of a `fault`. */
   declaredObjects: [null, readonly { readonly object: NamedObject; readonly fault?: string }[]];
-  /**
-   * One trace for each entry point of the accepted root that listens for the request's scheme and port. Those with an answer
-   * come first. Null if the configuration declares no traffic.
-   */
+  /** For the accepted root. Null if the configuration declares no traffic. */
   traceRequest: [TrafficRequest, readonly RequestTrace[] | null];
 }

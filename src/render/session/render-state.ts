@@ -89,7 +89,10 @@ export function readsContent({ generation, outputRuns }: RenderState, key: strin
 }
 
 /** The stored object, without derived changes. */
-export function storedIn({ snapshots }: RenderState, { alias, namespace, name }: ObjectRef): StoredObject | undefined {
+export function storedIn(
+  { snapshots }: Pick<RenderState, 'snapshots'>,
+  { alias, namespace, name }: ObjectRef,
+): StoredObject | undefined {
   return (snapshots.get(rawAlias(alias)) ?? snapshots.get(alias))?.find(namespace, name);
 }
 

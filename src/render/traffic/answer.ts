@@ -1,11 +1,13 @@
-import type { RenderConfig } from '../../config/render-config.js';
+import type { WatchedResource } from '../../config/render-config.js';
 import { objectOfInstance, parseInstanceKey } from '../protocol/keys.js';
 import type { AccessRule, Action, Answer, Match, NamedObject } from '../protocol/traffic.js';
 import type { BackendRecord, Declaration } from './declaration.js';
 import type { Requests, Resolution, Route, Router } from './router.js';
 import { first } from './traffic-index.js';
 
-export type Kinds = Pick<RenderConfig, 'watchedResources'>;
+export interface Kinds {
+  readonly watchedResources: readonly Pick<WatchedResource, 'alias' | 'kind'>[];
+}
 
 export function objectOf({ watchedResources }: Kinds, { owner }: Declaration): NamedObject {
   const ref = objectOfInstance(parseInstanceKey(owner));

@@ -71,7 +71,7 @@ export interface RouteRecord {
   readonly isExpected?: boolean;
   /** A setting asks for it, and not its object. So its removal causes a warning. */
   readonly isRequired?: boolean;
-  /** It is not rendered, because another object has its match. Only `listRoutes` sees it. */
+  /** It is not rendered, because another object has its match. Only route reports have it. */
   readonly isShadowed?: boolean;
   /** It takes no request whose host is reserved for other namespaces than its own. */
   readonly skipsReservedHosts?: boolean;
@@ -149,7 +149,7 @@ const oneOf =
     choices.includes(value);
 
 const scheme = oneOf('http', 'https');
-const failure: Type = { 'status?': number, cause: text };
+const failure: Type = { 'status?': number, cause: text, 'fix?': text, 'isMissing?': flag };
 const conditions: Type = [{ name: text, value: text, 'isRegex?': flag }];
 const access: Type = [
   {

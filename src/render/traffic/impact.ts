@@ -1,4 +1,5 @@
 // Describes traffic changes in words.
+import { failureText } from '../protocol/traffic.js';
 import { isDeepStrictEqual } from 'node:util';
 import type { AccessRule, Answer, Failure, Impact, ImpactReport, ImpactType, Match } from '../protocol/traffic.js';
 import type { NamedObject } from '../protocol/traffic.js';
@@ -92,8 +93,8 @@ function destinationOf({ backends, actions, canary, failure }: Answer): string {
   return [...shares, ...(canary ? [`canary ${canary.service} (${canary.when})`] : [])].join(', ');
 }
 
-function failureTitle({ status, cause }: Failure): string {
-  return `${status ?? 'closed'} (${cause})`;
+function failureTitle(failure: Failure): string {
+  return `${failure.status ?? 'closed'} (${failureText(failure)})`;
 }
 
 function ruleTitle({ type, values = [] }: AccessRule): string {

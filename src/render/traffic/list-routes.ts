@@ -1,16 +1,11 @@
-import type { Answer, DeclaredRoute, RouteList } from '../protocol/traffic.js';
+import type { Answer, DeclaredRoute } from '../protocol/traffic.js';
 import { answerOf, answersAll, type Kinds, objectOf } from './answer.js';
-import { MemoizedRouter } from './memoized-router.js';
 import type { Listener, Route, Router } from './router.js';
 import { reversed, scan, type TrafficIndex } from './traffic-index.js';
 
-export function listRoutes(kinds: Kinds, index: TrafficIndex): RouteList {
-  const router = new MemoizedRouter(index);
-  const routes = [...scan(index, 'route', []), ...scan(index, 'shadowed', [])];
-  return {
-    routes: routes.flatMap((route) => hostsOf(index, route).map((host) => describe(kinds, router, route, host))),
-    faults: scan(index, 'fault', []).map((fault) => ({ object: objectOf(kinds, fault), ...fault.record })),
-  };
+/** One for its host, and one for each alias. */
+export function describeRoute(kinds: Kinds, router: Router, route: Route): readonly DeclaredRoute[] {
+  return hostsOf(router.index, route).map((host) => describe(kinds, router, route, host));
 }
 
 /** The host of a route, and its aliases. */

@@ -1,5 +1,12 @@
 import { pathKey } from '../../template/helpers.js';
-import type { Action, Failure, NearMiss, RequestTrace, TrafficRequest } from '../protocol/traffic.js';
+import {
+  type Action,
+  type Failure,
+  failureText,
+  type NearMiss,
+  type RequestTrace,
+  type TrafficRequest,
+} from '../protocol/traffic.js';
 import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
 import type { Condition } from './declaration.js';
 import { preflightAnswer } from './preflight.js';
@@ -7,6 +14,7 @@ import { byPrecedence, type Listener, patternsOf, type Requests, type Route } fr
 import { Router } from './router.js';
 import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.js';
 
+/** One trace for each entry point that listens for the request's scheme and port. Those with an answer come first. */
 export function traceRequest(kinds: Kinds, index: TrafficIndex, request: TrafficRequest): readonly RequestTrace[] {
   const router = new Router(index);
   const listens = (entryPoint: string): boolean => {
@@ -48,7 +56,8 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
       ? refuse({ cause: `no route takes the connections for ${host}` })
       : { ...trace, answer };
   if (scheme === 'https' && certificate === undefined) {
-    const reason = listener?.record.failure?.cause ?? `there is no certificate for ${host}`;
+    const failure = listener?.record.failure;
+    const reason = failure === undefined ? `there is no certificate for ${host}` : failureText(failure);
     return refuse({ cause: `the TLS handshake fails: ${reason}` });
   }
   if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|%00|$)/.test(requests.path))

@@ -49,7 +49,7 @@ export function sameDeclarations(left: readonly Declaration[] = [], right: reado
   return left.length === right.length && left.every((one, at) => sameDeclaration(one, right[at]));
 }
 
-function sameDeclaration(left: Declaration, right: Declaration | undefined): boolean {
+export function sameDeclaration(left: Declaration, right: Declaration | undefined): boolean {
   return left === right || (left.kind === right?.kind && sameJson(left.record, right.record));
 }
 
@@ -78,6 +78,11 @@ function keysOf(declaration: Declaration): readonly string[] {
     case 'fault':
       return [join(kind, owner.slice(owner.indexOf(SEPARATOR) + 1), owner, JSON.stringify(record))];
   }
+}
+
+/** Each declaration has one such key. */
+export function isPrimaryKey(key: string): boolean {
+  return !key.startsWith(`use${SEPARATOR}`) && !key.startsWith(`alias${SEPARATOR}`);
 }
 
 /** Regular expressions have the empty path, because a lookup has to try all of a host's. */

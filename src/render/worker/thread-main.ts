@@ -13,6 +13,7 @@ import { RetryRenders } from '../quarantine/retry-renders.js';
 import type { AuditApi } from '../protocol/audit.js';
 import { inspectionHandlers } from './inspection-handlers.js';
 import { Renderer } from './renderer.js';
+import { reportHandlers } from './report-handlers.js';
 import { type Handlers, RequestLoop } from './request-loop.js';
 import { deferrable, quarantinedReaders, suspects } from '../quarantine/suspects.js';
 import { latentFaults } from '../review/latent-faults.js';
@@ -67,6 +68,7 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     status: () => renderer.status(),
     ...inspectionHandlers(renderer, reviewer),
     ...trafficHandlers(renderer, reviewer),
+    ...reportHandlers(renderer),
     ...profileHandlers(renderer),
     ...new RetryRenders(renderer).handlers,
     ...auditHandlers(new AuditedRoots(renderer)),

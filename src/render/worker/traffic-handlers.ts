@@ -3,7 +3,6 @@ import type { Reviewer } from '../review/reviewer.js';
 import { objectOf } from '../traffic/answer.js';
 import { compareTraffic } from '../traffic/compare.js';
 import { reportOf } from '../traffic/impact.js';
-import { listRoutes } from '../traffic/list-routes.js';
 import { withRestrictions } from '../traffic/restrictions.js';
 import { traceRequest } from '../traffic/trace-request.js';
 import { NO_TRAFFIC, type TrafficIndex } from '../traffic/traffic-index.js';
@@ -40,7 +39,6 @@ export function trafficHandlers(renderer: Renderer, reviewer: Reviewer): Pick<Ha
         ),
       ];
     },
-    listRoutes: () => (isDeclared ? listRoutes(config, accepted()) : null),
     traceRequest: (request) => (isDeclared ? traceRequest(config, accepted(), request) : null),
   };
 }

@@ -1,0 +1,21 @@
+// What a Pod tells `rendergate status` beside its checks, in /readyz?output=json.
+import type { ConfigRevision } from './iterations/config-revision.js';
+
+export interface ServerFacts {
+  readonly version: string;
+  /** Such as "generation 3". Undefined for the configuration that it has started with. */
+  readonly configuration?: string | undefined;
+  readonly newest?: ConfigRevision | undefined;
+  /** Of its last publication. */
+  readonly published?: { readonly occurrence: string; readonly digest: string } | undefined;
+  /** Why route reports are out of date. */
+  readonly reportProblem?: string | undefined;
+}
+
+export interface FollowerFacts {
+  readonly version: string;
+  /** Why HAProxy may not run the newest configuration. */
+  readonly problem?: string | undefined;
+  /** The API server has refused to let it read that. */
+  readonly isForbidden: boolean;
+}

@@ -1,0 +1,183 @@
+import type { StoredObject } from '../../store/canonical.js';
+import { valuesAt } from '../../store/json-path.js';
+import { revisionOf } from '../../store/revision.js';
+import { SEPARATOR } from '../../store/snapshot.js';
+import { refOf, resultsOf, statusOf } from '../effects/effect-index.js';
+import { instanceKey, parseInstanceKey, refKey } from '../protocol/keys.js';
+import { type ObjectRef, quarantineEffect, type QuarantineEntry } from '../protocol/objects.js';
+import * as report from '../protocol/route-report.js';
+import type { DeclaredRoute } from '../protocol/traffic.js';
+import { appliesNow } from '../stages/instance-result.js';
+import { storedIn } from '../session/render-state.js';
+import type { Declaration } from '../traffic/declaration.js';
+import { describeRoute } from '../traffic/list-routes.js';
+import { MemoizedRouter } from '../traffic/memoized-router.js';
+import { first } from '../traffic/traffic-index.js';
+import { mapValues, withholder } from '../traffic/withheld.js';
+import type { BackendServerIndex } from './backend-servers.js';
+import type { MarkedRoot } from './marked-root.js';
+import { isForeign, namesOthers, objectRoutes, type RouteFacts } from './object-routes.js';
+import type { OwnerIndex } from './owner-index.js';
+
+export interface PartInputs {
+  readonly root: MarkedRoot;
+  readonly owners: OwnerIndex;
+  readonly servers: BackendServerIndex;
+  /** The reader has the objects, so nothing is withheld. */
+  readonly isLocal: boolean;
+}
+
+const MAX_WARNINGS = 20;
+const HIDDEN_OWNER = instanceKey({ component: '', source: 'Object', namespace: '', name: report.OTHER_NAMESPACE });
+
+/** The end of the object's certificate. */
+export function expiryOf({ state }: MarkedRoot, ref: ObjectRef): number | undefined {
+  return resultsOf(state.effects, ref)
+    .flatMap(({ events }) => events)
+    .find(({ reason, schedule }) => reason === 'CertificateExpired' && schedule?.metric === true)?.schedule?.from;
+}
+
+/** Collects the content of one part. Equal inputs give equal text, in whatever order their changes came. */
+export class PartBuilder {
+  readonly #router: MemoizedRouter;
+  readonly #objects: Record<'own' | 'full', report.ReportedObject[]> = { own: [], full: [] };
+  /** As JSON. */
+  readonly #declarations: string[] = [];
+  readonly #context = new Set<string>();
+  readonly #isShared = new Map<string, boolean>();
+  readonly #backends = new Set<string>();
+
+  constructor(
+    private readonly namespace: string,
+    private readonly inputs: PartInputs,
+  ) {
+    this.#router = new MemoizedRouter(inputs.root.state.traffic);
+  }
+
+  /** @param key The `refKey` of an object. */
+  add(key: string): void {
+    const { root, owners, isLocal } = this.inputs;
+    const ref = refOf(key);
+    const declarations = owners.declarationsOf(key);
+    // A quarantined object is served from a revision that its readers cannot get.
+    const served = root.quarantined.has(key) ? undefined : storedIn(root.state, ref);
+    const withhold = isLocal ? String : withholder(served);
+    for (const { kind, owner, record } of declarations) {
+      if (kind !== 'fault')
+        this.#declarations.push(JSON.stringify({ kind, owner, record: mapValues(record, withhold) }));
+      if (kind === 'route') for (const { name } of record.backends) this.#backends.add(name);
+    }
+    const facts = this.#factsOf(ref, declarations);
+    for (const route of facts.declared) this.#addContext(route);
+    const about = this.#about(ref, facts, declarations);
+    const objectFor = (visible?: string): report.ReportedObject => {
+      const routes = objectRoutes(facts, visible).map((route) => JSON.stringify(mapValues(route, withhold)));
+      return { ...about, routes: routes.sort().map((text) => JSON.parse(text) as report.ReportedRoute) };
+    };
+    const full = objectFor();
+    const isRedacted = !isLocal && facts.declared.some((route) => namesOthers(route, this.namespace));
+    this.#objects.full.push(full);
+    this.#objects.own.push(isRedacted ? objectFor(this.namespace) : full);
+  }
+
+  get content(): NonNullable<report.ReportPart['content']> {
+    const { own, full } = this.#objects;
+    const { root, servers } = this.inputs;
+    const textOf = (objects: report.ReportedRoutes['objects']): string =>
+      JSON.stringify({ sources: root.sources, objects } satisfies report.ReportedRoutes);
+    const parsed = (texts: Iterable<string>): report.ReportedDeclaration[] =>
+      [...texts].sort().map((text) => JSON.parse(text) as report.ReportedDeclaration);
+    const shared = [...this.#isShared].flatMap(([place, isShared]) => (isShared ? place.split(SEPARATOR, 1) : []));
+    const traffic: report.ReportedTraffic = {
+      declarations: parsed(this.#declarations),
+      context: parsed(this.#context),
+      sharedHosts: [...new Set(shared)].sort(),
+      servers: Object.fromEntries([...this.#backends].sort().map((name) => [name, servers.of(name)])),
+    };
+    const routes = own.flatMap((object) => object.routes);
+    return {
+      counts: { routes: routes.length, problems: routes.filter(report.isProblem).length },
+      routes: textOf(own),
+      fullRoutes: own.some((object, at) => object !== full[at]) ? textOf(full) : undefined,
+      traffic: JSON.stringify(traffic),
+    };
+  }
+
+  #factsOf(ref: ObjectRef, declarations: readonly Declaration[]): RouteFacts {
+    const { root, servers } = this.inputs;
+    const { traffic, effects } = root.state;
+    return {
+      declared: declarations.flatMap((one) =>
+        one.kind === 'route' ? describeRoute(root.config, this.#router, one) : [],
+      ),
+      faults: declarations.flatMap((one) => (one.kind === 'fault' ? one.record : [])),
+      status: statusOf(effects, ref),
+      quarantine: this.#quarantineOf(ref),
+      closedPorts: root.tcpServices.filter(
+        (service) => refKey(service) === refKey(ref) && first(traffic, 'route', [service.entryPoint]) === undefined,
+      ),
+      servers,
+    };
+  }
+
+  /** A reason may quote what is wrong, and more people may read reports than Secrets. */
+  #quarantineOf(ref: ObjectRef): QuarantineEntry | undefined {
+    const { root, isLocal } = this.inputs;
+    const entry = root.quarantined.get(refKey(ref))?.entry;
+    const isSecret = !isLocal && entry !== undefined && root.kindOf(ref) === 'Secret';
+    return isSecret ? { ...entry, reason: 'see the rendergate log for the cause' } : entry;
+  }
+
+  #about(
+    ref: ObjectRef,
+    facts: RouteFacts,
+    declarations: readonly Declaration[],
+  ): Omit<report.ReportedObject, 'routes'> {
+    const { root } = this.inputs;
+    const { quarantine, declared } = facts;
+    const object = root.objectOf(ref);
+    const [generation] = valuesAt(object, ['metadata', 'generation']) as readonly (number | undefined)[];
+    const fails =
+      declared.some(({ answer }) => answer.failure !== undefined) ||
+      declarations.some(({ kind, record }) => kind === 'listener' && record.failure !== undefined);
+    return {
+      ...{ alias: ref.alias, kind: root.kindOf(ref), name: ref.name },
+      ...(object && root.isSource(ref) && { generation, revision: revisionOf(object) }),
+      expires: expiryOf(root, ref),
+      warnings: fails ? warningsOf(root, ref) : undefined,
+      ...(quarantine && {
+        quarantine: { reason: quarantine.reason, effect: quarantineEffect(quarantine), hosts: hostsIn(object) },
+      }),
+    };
+  }
+
+  #addContext({ entryPoint, answer: { match, certificate } }: DeclaredRoute): void {
+    const { host } = match;
+    const place = host + SEPARATOR + entryPoint;
+    if (this.#isShared.has(place)) return;
+    const isOthers = ({ owner }: Declaration): boolean => parseInstanceKey(owner).namespace !== this.namespace;
+    const listener = this.#router.listener(entryPoint, host);
+    this.#isShared.set(place, this.inputs.owners.routesOn(entryPoint, listener?.record.aliasOf ?? host).some(isOthers));
+    const hide = (kind: string, record: object): unknown =>
+      this.#context.add(JSON.stringify({ kind, owner: HIDDEN_OWNER, record: mapValues(record, () => null) }));
+    if (listener && isOthers(listener)) hide('listener', { ...listener.record, rank: undefined, field: undefined });
+    if (isForeign(certificate, this.namespace))
+      hide('certificate', { entryPoint, host, secret: report.OTHER_NAMESPACE });
+  }
+}
+
+function warningsOf({ state }: MarkedRoot, ref: ObjectRef): readonly string[] {
+  const events = resultsOf(state.effects, ref).flatMap((result) => result.events);
+  const warnings = events.filter((event) => event.type === 'Warning' && appliesNow(event));
+  return [...new Set(warnings.map(({ message }) => message))].slice(0, MAX_WARNINGS);
+}
+
+/** An object that is not served at all declares no host. */
+function hostsIn(object: StoredObject | undefined): readonly string[] {
+  const hosts = new Set<string>();
+  JSON.stringify(object?.['spec'], (key, value: unknown) => {
+    if (/^host(name)?s?$/.test(key)) for (const host of [value].flat()) if (typeof host === 'string') hosts.add(host);
+    return value;
+  });
+  return [...hosts];
+}
