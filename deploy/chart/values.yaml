@@ -80,6 +80,14 @@ config: {}
 # `controller` and `publishService: rendergate-haproxy`, in that object.
 renderConfig: ""
 
+routeReports:
+  # Makes the leader write what it serves (docs/guides/routes.md#where-the-answer-comes-from) into each namespace,
+  # for users with the role `view`.
+  enabled: true
+
+# RBAC subjects that get the read-only roles for operators (docs/guides/status.md#permissions).
+operators: []
+
 # Makes `helm upgrade` check the new settings with the new image (docs/guides/upgrade.md#the-upgrade-check) first.
 # `rendergate manifests` ignores it.
 upgradeCheck: true

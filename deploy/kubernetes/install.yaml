@@ -34,7 +34,7 @@ metadata:
     pod-security.kubernetes.io/audit: restricted
     pod-security.kubernetes.io/warn: restricted
 ---
-# The RenderConfig CRD. All installs in the cluster share it.
+# The CRDs. All installs in the cluster share them.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -737,6 +737,47 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: routereports.rendergate.dev
+  labels:
+    app.kubernetes.io/name: rendergate
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: rendergate.dev
+  scope: Namespaced
+  names:
+    kind: RouteReport
+    listKind: RouteReportList
+    plural: routereports
+    singular: routereport
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - name: Routes
+          type: integer
+          jsonPath: .report.counts.routes
+        - name: Problems
+          type: integer
+          jsonPath: .report.counts.problems
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          description: What rendergate serves for a namespace.
+          type: object
+          properties:
+            report:
+              description: An internal format. Read it with `kubectl rendergate routes` and `status`.
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+              x-kubernetes-map-type: atomic
+---
 # Owns the Services of all Gateways. Deleting it deletes them and releases their addresses.
 apiVersion: v1
 kind: ConfigMap
@@ -885,6 +926,15 @@ rules:
       - create
       - patch
   - apiGroups:
+      - rendergate.dev
+    resources:
+      - routereports
+    verbs:
+      - list
+      - create
+      - patch
+      - delete
+  - apiGroups:
       - admissionregistration.k8s.io
     resources:
       - validatingwebhookconfigurations
@@ -895,6 +945,14 @@ rules:
       - list
       - watch
       - patch
+  - apiGroups:
+      - rbac.authorization.k8s.io
+    resources:
+      - clusterroles
+    resourceNames:
+      - rendergate:view-routes
+    verbs:
+      - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -1028,6 +1086,13 @@ rules:
       - get
       - list
       - watch
+  - apiGroups:
+      - events.k8s.io
+    resources:
+      - events
+    verbs:
+      - list
+      - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -1079,6 +1144,120 @@ subjects:
   - kind: ServiceAccount
     name: rendergate
     namespace: rendergate
+---
+# Read-only roles for developers and operators.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+rules:
+  - apiGroups:
+      - rendergate.dev
+    resources:
+      - routereports
+    verbs:
+      - get
+      - list
+      - watch
+metadata:
+  name: rendergate:view-routes
+  labels:
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    app.kubernetes.io/name: rendergate
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rendergate:operator
+  labels:
+    app.kubernetes.io/name: rendergate
+rules:
+  - apiGroups:
+      - rendergate.dev
+    resources:
+      - routereports
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - admissionregistration.k8s.io
+    resources:
+      - validatingwebhookconfigurations
+    verbs:
+      - list
+  - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    verbs:
+      - list
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingresses
+    verbs:
+      - get
+      - list
+  - apiGroups:
+      - gateway.networking.k8s.io
+    resources:
+      - gateways
+      - grpcroutes
+      - httproutes
+      - listenersets
+      - tcproutes
+      - tlsroutes
+    verbs:
+      - get
+      - list
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rendergate-operator
+  namespace: rendergate
+  labels:
+    app.kubernetes.io/name: rendergate
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - pods
+    verbs:
+      - list
+  - apiGroups:
+      - ""
+    resources:
+      - pods/proxy
+    verbs:
+      - get
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - rendergate-config
+    verbs:
+      - get
+  - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    resourceNames:
+      - rendergate
+    verbs:
+      - get
+  - apiGroups:
+      - events.k8s.io
+    resources:
+      - events
+    verbs:
+      - list
+  - apiGroups:
+      - rendergate.dev
+    resources:
+      - renderconfigs
+    verbs:
+      - get
 ---
 # The configuration. The server picks up changes without a restart.
 apiVersion: v1
@@ -1274,6 +1453,8 @@ spec:
             - /var/run/rendergate-checker/checker.sock
             - --tls-secret
             - rendergate-tls
+            - --route-reports
+            - rendergate:view-routes
             - --config
             - /etc/rendergate
             - --config-map

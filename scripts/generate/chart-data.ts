@@ -19,6 +19,7 @@ import {
 } from '../../src/install/pod.js';
 import { HAPROXY_PORTS, HEALTH_PORT, HTTPS_PORT, SERVICE_PORTS } from '../../src/install/ports.js';
 import { REFUSALS } from '../../src/install/refusals.js';
+import * as reports from '../../src/install/route-reports.js';
 import { TCP_RULES } from '../../src/install/tcp-ports.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
 import { LIMITED_WATCHES, NAMED_OBJECTS } from '../../src/install/watch-namespaces.js';
@@ -43,7 +44,14 @@ export function installData(): object {
       writeEvents: sequence([access.WRITE_EVENTS]),
       publishSecrets: sequence([access.PUBLISH_SECRETS]),
       readSecrets: sequence([access.READ_SECRETS]),
+      writeReports: sequence([reports.WRITE_REPORTS]),
+      readReports: sequence([reports.READ_REPORTS]),
+      reportOwner: sequence([reports.ownerRule('FULLNAME')]),
+      watchDenials: sequence([reports.WATCH_DENIALS]),
+      operatorCluster: sequence(reports.OPERATOR_CLUSTER_RULES),
+      operator: sequence(reports.OPERATOR_RULES),
     },
+    routeReportDefinition: reports.routeReportDefinition(),
     webhooks: { renderConfigs: matchOf(RENDER_CONFIGS), probe: matchOf(PROBE) },
     security: { pod: mapping(POD_SECURITY), user: mapping(POD_USER), container: mapping(CONTAINER_SECURITY) },
     strategies: { rolling: mapping(ROLLING), stopFirst: mapping(STOP_FIRST) },

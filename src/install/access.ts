@@ -15,6 +15,7 @@ import {
   QUARANTINE_SECRET,
   TLS_SECRET,
 } from './manifest.js';
+import { ownerRule, WATCH_DENIALS, WRITE_REPORTS } from './route-reports.js';
 
 const RBAC = 'rbac.authorization.k8s.io';
 /** A server-side apply needs patch, and create if the object does not exist. */
@@ -35,7 +36,7 @@ interface Rule {
 
 /**
  * The server's service account and permissions. It reads the watched resources, and writes only its own objects, Events,
- * and the statuses that components patch.
+ * route reports, and the statuses that components patch.
  */
 export function serverAccess(
   loaded: RenderConfig,
@@ -43,8 +44,16 @@ export function serverAccess(
 ): Manifest[] {
   const config = { ...loaded, watchedResources: inNamespace(namespace, loaded.watchedResources) };
   const isLimited = (values?.watchNamespaces ?? []).length > 0;
-  const events = isLimited ? [WRITE_EVENTS] : [];
-  const cluster = [...watchedRules(config, undefined), ...(isLimited ? [] : [WRITE_EVENTS]), webhookRule(fullname)];
+  const hasReports = values?.routeReports.enabled !== false;
+  const reports = hasReports ? [WRITE_REPORTS] : [];
+  const writes = [WRITE_EVENTS, ...reports];
+  const cluster = [
+    ...watchedRules(config, undefined),
+    ...(isLimited ? [] : writes),
+    webhookRule(fullname),
+    ...(hasReports ? [ownerRule(fullname)] : []),
+  ];
+  const limited = isLimited ? { writes, reports } : { writes: [], reports: [] };
   return [
     serviceAccount(NAME, namespace),
     { apiVersion: `${RBAC}/v1`, kind: 'ClusterRole', metadata: metadata(fullname), rules: cluster },
@@ -54,9 +63,10 @@ export function serverAccess(
       ...(config.apply.kinds.length > 0 ? RECORD_APPLIED : []),
       ...appliedRules(config),
       ...watchedRules(config, namespace),
-      ...events,
+      ...limited.writes,
+      ...(hasReports ? [WATCH_DENIALS] : []),
     ]),
-    ...accessElsewhere(config, namespace, fullname, events),
+    ...accessElsewhere(config, namespace, fullname, limited),
   ];
 }
 
@@ -141,7 +151,12 @@ function appliedRules({ apply }: RenderConfig): Rule[] {
 }
 
 /** A Role in each other namespace. Those namespaces must exist, except the published one, which the install creates. */
-function accessElsewhere(config: RenderConfig, own: string, fullname: string, events: readonly Rule[]): Manifest[] {
+function accessElsewhere(
+  config: RenderConfig,
+  own: string,
+  fullname: string,
+  { writes, reports }: Record<'writes' | 'reports', readonly Rule[]>,
+): Manifest[] {
   const { apply, watchedResources } = config;
   const applied = apply.kinds.length === 0 ? [] : apply.namespaces;
   const published = publishedNamespace(own);
@@ -149,7 +164,7 @@ function accessElsewhere(config: RenderConfig, own: string, fullname: string, ev
   named.delete(own);
   return [...named].sort().flatMap((namespace) => {
     const rules = [
-      ...(namespace === published ? [PUBLISH_SECRETS] : events),
+      ...(namespace === published ? [PUBLISH_SECRETS, ...reports] : writes),
       ...(applied.includes(namespace) ? appliedRules(config) : []),
       ...watchedRules(config, namespace),
     ];

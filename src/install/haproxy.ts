@@ -36,7 +36,7 @@ import { HAPROXY_PORTS, HEALTH_PORT } from './ports.js';
 import { headlessService, trafficServices } from './services.js';
 import { tcpPorts } from './tcp-ports.js';
 
-const CONFIG = '/var/run/haproxy-config';
+export const PROXY_OUTPUT = '/var/run/haproxy-config';
 const MASTER = '/var/run/haproxy-master';
 const SOCKET = `${MASTER}/master.sock`;
 
@@ -135,7 +135,7 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
     ...imageFields(haproxyImage, values),
     // Inline, because haproxy.image may be an image without our files.
     command: ['sh', '-c', chartFile('files/start-haproxy.sh'), 'start-haproxy'],
-    args: [CONFIG, SOCKET, 'haproxy'],
+    args: [PROXY_OUTPUT, SOCKET, 'haproxy'],
     ports: [
       ...ports.map(([name, containerPort]) =>
         withoutEmpty({ name, containerPort, hostPort: hostPortOf(name, containerPort, values), protocol: 'TCP' }),
@@ -157,7 +157,7 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
     resources: values.haproxy.resources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [
-      { name: 'config', mountPath: CONFIG, readOnly: true },
+      { name: 'config', mountPath: PROXY_OUTPUT, readOnly: true },
       { name: 'master', mountPath: MASTER },
       ...values.haproxy.extraVolumeMounts,
     ],
@@ -170,11 +170,11 @@ function follower(name: string, { namespace, image, values }: InstallOptions, mo
   return {
     name,
     ...imageFields(image, values),
-    args: ['follow', '--kube', ...published, '--output', CONFIG, ...confirm, ...more, ...logArguments(values)],
+    args: ['follow', '--kube', ...published, '--output', PROXY_OUTPUT, ...confirm, ...more, ...logArguments(values)],
     resources: values.haproxy.followerResources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [
-      { name: 'config', mountPath: CONFIG },
+      { name: 'config', mountPath: PROXY_OUTPUT },
       { name: 'master', mountPath: MASTER },
       { name: 'tmp', mountPath: '/tmp' },
       TOKEN_MOUNT,

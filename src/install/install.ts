@@ -20,6 +20,7 @@ import {
 import { monitoring } from './monitoring.js';
 import { namespaces } from './namespace.js';
 import { networkPolicy } from './network.js';
+import { readerRoles, routeReportDefinition } from './route-reports.js';
 import { server } from './server.js';
 import { webhook } from './webhook.js';
 
@@ -37,10 +38,11 @@ export function installation(config: RenderConfig, options: InstallOptions): Sec
   const published = publishedNamespace(options.namespace);
   const sections: readonly [string, Printer][] = [
     [`${published} holds only the published configuration, so the HAProxy Pods can read no other Secret.`, namespaces],
-    ['The RenderConfig CRD. All installs in the cluster share it.', (): Manifest[] => [renderConfigDefinition()]],
+    ['The CRDs. All installs in the cluster share them.', definitions],
     // Before the permissions, so that it is removed when the server can no longer recreate the Services.
     ['Owns the Services of all Gateways. Deleting it deletes them and releases their addresses.', gatewayOwner],
     ["The server's service account and permissions.", serverAccess],
+    ['Read-only roles for developers and operators.', () => readerRoles(options)],
     ['The configuration. The server picks up changes without a restart.', configMap],
     ["The webhook's certificate, issued by cert-manager.", certificates],
     ['The server, which answers admission reviews and renders the HAProxy configuration.', server],
@@ -59,12 +61,16 @@ export function installation(config: RenderConfig, options: InstallOptions): Sec
     .filter(({ objects }) => objects.length > 0);
 }
 
+function definitions(_config: RenderConfig, { values }: InstallOptions): Manifest[] {
+  return [renderConfigDefinition(), ...(values.routeReports.enabled ? [routeReportDefinition()] : [])];
+}
+
 const WEBHOOK_NOTE = `The admission webhooks. The review rules and caBundle are left out on purpose: they are added once a replica can
 answer, so a failed install blocks nothing. Applying this file again keeps them. See docs/concepts/admission.md.`;
 
 /**
  * What to delete, the webhook first so that nothing is blocked meanwhile. Run-time objects go after the server has lost the
- * permission to create them again. The CRD stays: deleting it would delete the RenderConfigs of other installs.
+ * permission to create them again. The CRDs stay: deleting them would delete the objects of other installs.
  */
 export function removal(config: RenderConfig, options: InstallOptions): Manifest[] {
   return installation(config, options)

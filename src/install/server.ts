@@ -31,6 +31,7 @@ import {
   tokenVolume,
 } from './pod.js';
 import { HEALTH_PORT, HTTPS_PORT } from './ports.js';
+import { viewRoleName } from './route-reports.js';
 
 const RUN_FOLDER = '/var/run/rendergate';
 const TLS_FOLDER = '/var/run/rendergate-tls';
@@ -137,6 +138,7 @@ function serveArguments({ namespace, fullname, renderConfig, values }: InstallOp
     ...(values.certManager.enabled
       ? ['--tls-cert', `${TLS_FOLDER}/tls.crt`, '--tls-key', `${TLS_FOLDER}/tls.key`]
       : ['--tls-secret', TLS_SECRET]),
+    ...(values.routeReports.enabled ? ['--route-reports', viewRoleName(fullname)] : []),
     ...(values.ingressClass.compatibility ? ['--generate-certificate', DEFAULT_TLS_SECRET] : []),
     ...(renderConfig === undefined
       ? ['--config', CONFIG_FOLDER, '--config-map', CONFIG_MAP]

@@ -174,6 +174,20 @@ export const valuesSchema = z.strictObject({
   renderConfig: name.describe(
     'Follows this RenderConfig object instead of the ConfigMap. Set `admission.mode` and `extraContext`, including `controller` and `publishService: rendergate-haproxy`, in that object.',
   ),
+  routeReports: z
+    .strictObject({
+      enabled: z
+        .boolean()
+        .default(true)
+        .describe(
+          'Makes the leader write [what it serves](../guides/routes.md#where-the-answer-comes-from) into each namespace, for users with the role `view`.',
+        ),
+    })
+    .prefault({}),
+  operators: z
+    .array(z.looseObject({ kind: z.enum(['User', 'Group', 'ServiceAccount']), name: z.string() }))
+    .default([])
+    .describe('RBAC subjects that get the [read-only roles for operators](../guides/status.md#permissions).'),
   upgradeCheck: z
     .boolean()
     .default(true)

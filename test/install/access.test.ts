@@ -22,10 +22,12 @@ const allowed = (rules: readonly Rule[], verb: string): string[] =>
     .flatMap(({ apiGroups, resources }) => apiGroups.flatMap((group) => resources.map((name) => `${group}/${name}`)))
     .sort();
 
+const REPORTS = 'rendergate.dev/routereports';
+
 describe('access rights', () => {
   it('have no wildcard anywhere', () => {
     const roles = installed().filter(({ kind }) => kind.endsWith('Role'));
-    expect(roles).toHaveLength(4);
+    expect(roles).toHaveLength(7);
     for (const role of roles) expect(JSON.stringify(role)).not.toContain('*');
   });
 
@@ -58,7 +60,8 @@ describe('access rights', () => {
       'networking.k8s.io/ingresses',
       'security.istio.io/authorizationpolicies',
     ];
-    for (const verb of ['get', 'list', 'watch']) expect(allowed(rules, verb)).toEqual(watched);
+    for (const verb of ['get', 'watch']) expect(allowed(rules, verb)).toEqual(watched);
+    expect(allowed(rules, 'list')).toEqual([...watched, REPORTS].sort());
   });
 
   it('follow the configuration: groups once, a resource of two aliases once, optional ones too', () => {
@@ -91,14 +94,14 @@ describe('access rights', () => {
       expect.anything(),
     ]);
     const { rules } = only<{ rules: Rule[] }>('ClusterRole', 'rendergate', config);
-    expect(allowed(rules, 'list')).toEqual([]);
+    expect(allowed(rules, 'list')).toEqual([REPORTS]);
   });
 
   it('to controller resources end at the own namespace, unless others are named', () => {
     const pods = { alias: 'controller.pods', resource: 'pods' };
     const config = watching(pods, { alias: 'controller.nodes', kind: 'Node', resource: 'nodes' });
     const { rules } = only<{ rules: Rule[] }>('ClusterRole', 'rendergate', config);
-    expect(allowed(rules, 'list')).toEqual(['/nodes']);
+    expect(allowed(rules, 'list')).toEqual(['/nodes', REPORTS]);
     expect(allowed(inNamespace('Role', 'gate', config)?.rules ?? [], 'list')).toContain('/pods');
   });
 
@@ -111,9 +114,9 @@ describe('access rights', () => {
       expect(allowed(role?.['rules'] as Rule[], verb)).toContain('events.k8s.io/events');
   });
 
-  it('write over the cluster only Events, statuses that components patch, and the own registration, which cannot be made anew', () => {
+  it('write over the cluster only Events, route reports, statuses that components patch, and the own registration, which cannot be made anew', () => {
     const rules = rulesOf('ClusterRole', 'rendergate');
-    expect(allowed(rules, 'create')).toEqual(['events.k8s.io/events']);
+    expect(allowed(rules, 'create')).toEqual(['events.k8s.io/events', REPORTS]);
     expect(allowed(rules, 'patch')).toEqual([
       'events.k8s.io/events',
       'gateway.networking.k8s.io/backendtlspolicies/status',
@@ -125,14 +128,22 @@ describe('access rights', () => {
       'gateway.networking.k8s.io/tcproutes/status',
       'gateway.networking.k8s.io/tlsroutes/status',
       'networking.k8s.io/ingresses/status',
+      REPORTS,
     ]);
-    for (const verb of ['update', 'delete', 'deletecollection']) expect(allowed(rules, verb)).toEqual([]);
+    expect(allowed(rules, 'delete')).toEqual([REPORTS]);
+    for (const verb of ['update', 'deletecollection']) expect(allowed(rules, verb)).toEqual([]);
     expect(rules.filter(({ resourceNames }) => resourceNames !== undefined)).toEqual([
       {
         apiGroups: ['admissionregistration.k8s.io'],
         resources: ['validatingwebhookconfigurations'],
         resourceNames: ['rendergate'],
         verbs: ['get', 'list', 'watch', 'patch'],
+      },
+      {
+        apiGroups: ['rbac.authorization.k8s.io'],
+        resources: ['clusterroles'],
+        resourceNames: ['rendergate:view-routes'],
+        verbs: ['get'],
       },
     ]);
   });
@@ -201,7 +212,7 @@ describe('access rights', () => {
     ];
 
     it('are there for the configured kinds only, in the own namespace and in those that are named', () => {
-      expect(inNamespace('Role', 'gate', config)?.rules.slice(-6, -2)).toEqual([
+      expect(inNamespace('Role', 'gate', config)?.rules.slice(-7, -3)).toEqual([
         { apiGroups: [''], resources: ['configmaps'], verbs: ['create'] },
         { apiGroups: [''], resources: ['configmaps'], resourceNames: ['rendergate-applied'], verbs: ['get', 'update'] },
         ...applied,
@@ -211,7 +222,7 @@ describe('access rights', () => {
         roleRef: { kind: 'Role', name: 'rendergate' },
         subjects: [{ kind: 'ServiceAccount', name: 'rendergate', namespace: 'gate' }],
       });
-      expect(installed(config).filter(({ kind }) => kind === 'Role')).toHaveLength(4);
+      expect(installed(config).filter(({ kind }) => kind === 'Role')).toHaveLength(5);
       expect(only('ClusterRole', 'rendergate', config)).toEqual(only('ClusterRole', 'rendergate'));
     });
   });

@@ -86,7 +86,7 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     const printed = installation(config, options).flatMap(({ objects }) => objects);
     // These values select the frozen templates, which the chart cannot tell. It also grants the kinds that they ignore.
     const ignored = names.includes('overrides') ? LATER_KINDS : undefined;
-    expect(comparable(charted, ignored)).toEqual(comparable(printed));
+    expect(comparable(charted, ignored)).toEqual(comparable(printed, ignored));
   });
 
   it.each([

@@ -53,9 +53,8 @@ describe('what is printed to uninstall', () => {
   const removed = (loadAll(text) as Manifest[]).map(idOf);
 
   it('is what was installed except the shared CRD, the registration first and the Namespaces last', () => {
-    expect([...removed, 'CustomResourceDefinition /renderconfigs.rendergate.dev'].sort()).toEqual(
-      installed().map(idOf).sort(),
-    );
+    const shared = ['renderconfigs', 'routereports'].map((name) => `CustomResourceDefinition /${name}.rendergate.dev`);
+    expect([...removed, ...shared].sort()).toEqual(installed().map(idOf).sort());
     expect(removed.at(0)).toBe('ValidatingWebhookConfiguration /rendergate');
     expect(removed.slice(-2)).toEqual(['Namespace /gate-published', 'Namespace /gate']);
     expect(text).toContain(`#     ${RECOVERY}\n`);

@@ -41,7 +41,12 @@ describe('the values of the Services', () => {
 
   it('keep commonLabels out of selectors and classes', () => {
     const unlabelled = objects.filter((one) => valueAt(one, ['metadata', 'labels', 'team']) === undefined);
-    expect(unlabelled.map(({ kind }) => kind)).toEqual(['CustomResourceDefinition', 'IngressClass', 'GatewayClass']);
+    expect(unlabelled.map(({ kind }) => kind)).toEqual([
+      'CustomResourceDefinition',
+      'CustomResourceDefinition',
+      'IngressClass',
+      'GatewayClass',
+    ]);
     expect(JSON.stringify(objects.map((one) => valueAt(one, ['spec', 'selector'])))).not.toContain('team');
     expect(find('Deployment', 'rendergate')).toMatchObject({
       spec: { template: { metadata: { labels: { team: 'edge', 'app.kubernetes.io/name': 'rendergate' } } } },
@@ -70,7 +75,15 @@ describe('watchNamespaces', () => {
   it('leaves only cluster-scoped kinds in the ClusterRole', () => {
     const rules = find('ClusterRole', 'rendergate')?.['rules'] as { resources: string[] }[];
     expect(rules.flatMap(({ resources }) => resources).sort()).toEqual([
-      ...['clusterissuers', 'gatewayclasses', 'gatewayclasses/status', 'ingressclasses', 'namespaces', 'nodes'],
+      ...[
+        'clusterissuers',
+        'clusterroles',
+        'gatewayclasses',
+        'gatewayclasses/status',
+        'ingressclasses',
+        'namespaces',
+        'nodes',
+      ],
       'validatingwebhookconfigurations',
     ]);
   });

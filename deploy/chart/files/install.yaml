@@ -23,6 +23,9 @@ fallbacks:
   extraContext: {}
   config: {}
   renderConfig: ""
+  routeReports:
+    enabled: true
+  operators: []
   upgradeCheck: true
   server:
     resources: {}
@@ -181,6 +184,70 @@ rules:
   writeEvents: "- { apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch] }"
   publishSecrets: '- { apiGroups: [""], resources: [secrets], verbs: [get, list, create, update, delete] }'
   readSecrets: '- { apiGroups: [""], resources: [secrets], verbs: [get, list, watch] }'
+  writeReports: "- { apiGroups: [rendergate.dev], resources: [routereports], verbs: [list, create, patch, delete] }"
+  readReports: "- { apiGroups: [rendergate.dev], resources: [routereports], verbs: [get, list, watch] }"
+  reportOwner: |-
+    - apiGroups: [rbac.authorization.k8s.io]
+      resources: [clusterroles]
+      resourceNames: [FULLNAME:view-routes]
+      verbs: [get]
+  watchDenials: "- { apiGroups: [events.k8s.io], resources: [events], verbs: [list, watch] }"
+  operatorCluster: |-
+    - { apiGroups: [rendergate.dev], resources: [routereports], verbs: [get, list, watch] }
+    - { apiGroups: [admissionregistration.k8s.io], resources: [validatingwebhookconfigurations], verbs: [list] }
+    - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list] }
+    - { apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [get, list] }
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [gateways, grpcroutes, httproutes, listenersets, tcproutes, tlsroutes]
+      verbs: [get, list]
+  operator: |-
+    - { apiGroups: [""], resources: [pods], verbs: [list] }
+    - { apiGroups: [""], resources: [pods/proxy], verbs: [get] }
+    - { apiGroups: [""], resources: [configmaps], resourceNames: [rendergate-config], verbs: [get] }
+    - { apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [rendergate], verbs: [get] }
+    - { apiGroups: [events.k8s.io], resources: [events], verbs: [list] }
+    - { apiGroups: [rendergate.dev], resources: [renderconfigs], verbs: [get] }
+routeReportDefinition:
+  apiVersion: apiextensions.k8s.io/v1
+  kind: CustomResourceDefinition
+  metadata:
+    name: routereports.rendergate.dev
+    labels:
+      app.kubernetes.io/name: rendergate
+    annotations:
+      helm.sh/resource-policy: keep
+  spec:
+    group: rendergate.dev
+    scope: Namespaced
+    names:
+      kind: RouteReport
+      listKind: RouteReportList
+      plural: routereports
+      singular: routereport
+    versions:
+      - name: v1alpha1
+        served: true
+        storage: true
+        additionalPrinterColumns:
+          - name: Routes
+            type: integer
+            jsonPath: .report.counts.routes
+          - name: Problems
+            type: integer
+            jsonPath: .report.counts.problems
+          - name: Age
+            type: date
+            jsonPath: .metadata.creationTimestamp
+        schema:
+          openAPIV3Schema:
+            description: What rendergate serves for a namespace.
+            type: object
+            properties:
+              report:
+                description: An internal format. Read it with `kubectl rendergate routes` and `status`.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+                x-kubernetes-map-type: atomic
 webhooks:
   renderConfigs: |-
     rules:

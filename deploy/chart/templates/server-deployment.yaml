@@ -64,6 +64,10 @@ spec:
             - --tls-secret
             - rendergate-tls
             {{- end }}
+            {{- if .Values.routeReports.enabled }}
+            - --route-reports
+            - {{ include "rendergate.fullname" . | printf "%s:view-routes" | quote }}
+            {{- end }}
             {{- if .Values.ingressClass.compatibility }}
             - --generate-certificate
             - rendergate-default-tls

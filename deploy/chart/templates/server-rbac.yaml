@@ -2,6 +2,7 @@
 {{- $fullname := include "rendergate.fullname" . }}
 {{- $own := .Release.Namespace }}
 {{- $published := include "rendergate.publishedNamespace" . }}
+{{- $hasReports := .Values.routeReports.enabled }}
 {{- $rules := include "rendergate.configRules" . | fromJson -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -18,7 +19,9 @@ metadata:
 rules:
   {{- if not .Values.watchNamespaces }}
   {{- $.Install.rules.writeEvents | nindent 2 }}
+  {{- if $hasReports }}{{ $.Install.rules.writeReports | nindent 2 }}{{ end }}
   {{- end }}
+  {{- if $hasReports }}{{ $.Install.rules.reportOwner | replace "FULLNAME:view-routes" (printf "%s:view-routes" $fullname | quote) | nindent 2 }}{{ end }}
   # No create: a webhook that an administrator deleted stays deleted.
   {{- $.Install.rules.webhook | replace "FULLNAME" (quote $fullname) | nindent 2 }}
   {{- with get $rules "*" }}
@@ -44,6 +47,7 @@ metadata:
 rules:
   {{- if eq $namespace $own }}
   {{- $.Install.rules.ownNamespace | nindent 2 }}
+  {{- if $hasReports }}{{ $.Install.rules.watchDenials | nindent 2 }}{{ end }}
   {{- if ((include "rendergate.spec" $ | fromJson).apply).kinds }}
   {{- $.Install.rules.recordApplied | nindent 2 }}
   {{- end }}
@@ -53,6 +57,7 @@ rules:
   {{- if and $.Values.watchNamespaces (ne $namespace $published) }}
   {{- $.Install.rules.writeEvents | nindent 2 }}
   {{- end }}
+  {{- if and $.Values.watchNamespaces $hasReports }}{{ $.Install.rules.writeReports | nindent 2 }}{{ end }}
   {{- with get $rules $namespace }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
