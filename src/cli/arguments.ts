@@ -29,6 +29,15 @@ export const apiSeconds = numberIn('seconds', 1, 600, Number.isFinite);
 /** Kubernetes counts leases in whole seconds. */
 export const leaseSeconds = numberIn('whole seconds', 2, 3_600);
 
+const UNIT_SECONDS: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3_600 };
+
+/** Returns seconds. */
+export function duration(text: string): number {
+  const [, number, unit = 's'] = /^(\d{1,6})(ms|s|m|h)?$/.exec(text) ?? [];
+  if (number === undefined) throw new InvalidArgumentError('Expected a whole number with the unit ms, s, m or h.');
+  return Number(number) * (UNIT_SECONDS[unit] ?? 1);
+}
+
 /** Goes into paths, selectors and host names. */
 export const dnsLabel = matching(
   DNS_LABEL.pattern,

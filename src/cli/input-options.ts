@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DNS_LABEL, DNS_SUBDOMAIN, type NameFormat } from '../input/names.js';
-import { withConfig, withCredentials, withKubeconfig } from './options.js';
+import { withConfig, withCredentials, withKubectlFlags } from './options.js';
 import type { ValidationMode } from '../input/options.js';
 
 const DEFAULT_RESOURCES: readonly string[] = ['.'];
@@ -59,9 +59,9 @@ export function withInputs(command: Command, validate: ValidationMode, resources
 /** Adds the options that read a cluster. `manifestOptions` are the options of the command that they exclude. */
 export function withKube(command: Command, manifestOptions: readonly string[]): Command {
   for (const option of command.options) {
-    if (manifestOptions.includes(option.attributeName())) option.conflicts(['kube', 'kubeconfig', 'context']);
+    if (manifestOptions.includes(option.attributeName())) option.conflicts(['kube', 'kubeconfig', 'context', 'as']);
   }
-  return withKubeconfig(command.option('--kube', "read the objects from a cluster, with kubectl's kubeconfig"));
+  return withKubectlFlags(command.option('--kube', "read the objects from a cluster, with kubectl's kubeconfig"));
 }
 
 export function withInstall(command: Command): Command {

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { CREDENTIALS_FOLDER } from '../install/read-urls.js';
-import { apiSeconds, port, seconds } from './arguments.js';
+import { apiSeconds, duration, port, seconds } from './arguments.js';
 import { SHIPPED_CONFIG } from '../util/package-root.js';
 
 export function withKubeconfig(command: Command): Command {
@@ -13,6 +13,17 @@ export function withKubeconfig(command: Command): Command {
       apiSeconds,
       30,
     );
+}
+
+/** For the commands that a person runs. */
+export function withKubectlFlags(command: Command): Command {
+  return withKubeconfig(command)
+    .option('--as <user>', 'user or service account to impersonate')
+    .option('--as-group <group>', 'group to impersonate; repeatable', (group, groups: string[] = []) => [
+      ...groups,
+      group,
+    ])
+    .option('--request-timeout <duration>', 'like --api-timeout, as in kubectl: 5s, 2m, or 0 for no limit', duration);
 }
 
 export function withHealthPort(command: Command): Command {

@@ -1,7 +1,7 @@
-import { basename } from 'node:path';
-import { Command } from 'commander';
+import { Command, Help } from 'commander';
 import { addBenchCommand } from './commands/bench.js';
 import { addCheckerCommand } from './commands/checker.js';
+import { addCompletionCommand } from './commands/completion.js';
 import { addConfigCommand } from './commands/config.js';
 import { addDemoCommand } from './commands/demo.js';
 import { addDiffCommand } from './commands/diff.js';
@@ -11,14 +11,31 @@ import { addManifestsCommand } from './commands/manifests.js';
 import { addHostOwnershipCommand } from './commands/host-ownership.js';
 import { addMigrateCommand } from './commands/migrate.js';
 import { addPlaygroundCommand } from './commands/playground.js';
+import { addProxyConfigCommand } from './commands/proxy-config.js';
 import { addRenderCommand } from './commands/render.js';
 import { addReviewCommand } from './commands/review.js';
 import { addRoutesCommand } from './commands/routes.js';
 import { addServeCommand } from './commands/serve.js';
 import { addStatusCommand } from './commands/status.js';
 import { addValidateCommand } from './commands/validate.js';
+import { addVersionCommand } from './commands/version.js';
 import { addWaitCommand } from './commands/wait.js';
+import { isPlugin } from './examples.js';
 import { packageVersion } from '../util/package-root.js';
+
+const GROUPS = new Map([
+  ['For application developers:', [addRoutesCommand, addExplainCommand, addReviewCommand, addDiffCommand]],
+  [
+    'For operators:',
+    [
+      ...[addStatusCommand, addWaitCommand, addProxyConfigCommand, addManifestsCommand],
+      ...[addMigrateCommand, addHostOwnershipCommand, addBenchCommand],
+    ],
+  ],
+  ['For template authors:', [addRenderCommand, addValidateCommand, addPlaygroundCommand, addConfigCommand]],
+  ['In the Pods of an install:', [addServeCommand, addCheckerCommand, addFollowCommand]],
+  ['Other commands:', [addDemoCommand, addVersionCommand, addCompletionCommand]],
+]);
 
 /** Builds the command tree. Parsing throws a CommanderError instead of exiting the process. */
 export function program(): Command {
@@ -30,26 +47,16 @@ export function program(): Command {
     .version(packageVersion(), '--version', 'print the version')
     .exitOverride();
 
-  addServeCommand(root);
-  addCheckerCommand(root);
-  addFollowCommand(root);
-  addStatusCommand(root);
-  addWaitCommand(root);
-  addRoutesCommand(root);
-  addReviewCommand(root);
-  addDiffCommand(root);
-  addRenderCommand(root);
-  addExplainCommand(root);
-  addValidateCommand(root);
-  addPlaygroundCommand(root);
-  addBenchCommand(root);
-  addMigrateCommand(root);
-  addHostOwnershipCommand(root);
-  addConfigCommand(root);
-  addManifestsCommand(root);
-  addDemoCommand(root);
-  if (basename(process.argv[1] ?? '') === 'kubectl-rendergate') root.hook('preAction', readClusterByDefault);
-  return root;
+  if (isPlugin) root.configureHelp({ commandUsage: pluginUsage }).hook('preAction', readClusterByDefault);
+  for (const [heading, commands] of GROUPS) {
+    root.commandsGroup(heading);
+    for (const addCommand of commands) addCommand(root);
+  }
+  return root.helpCommand(true);
+}
+
+function pluginUsage(command: Command): string {
+  return `kubectl ${new Help().commandUsage(command)}`;
 }
 
 /** As a kubectl plugin, the commands that show what is served read the cluster unless they are given manifests. */

@@ -32,7 +32,11 @@ export function baseOf(own: Source, check: CheckTemplate): Base | undefined {
   const name = valueAt(root, ['spec', 'extends']);
   if (name === undefined) return undefined;
   if (typeof name !== 'string' || !EXTENDABLE.some((one) => one === name)) {
-    const hint = hintFor(typeof name === 'string' ? name : '', EXTENDABLE);
+    // The nearest name of another release would be the frozen one.
+    const isRelease = typeof name === 'string' && /^shipped-\d/.test(name);
+    const hint = isRelease
+      ? `; use "${SHIPPED}" for the current release`
+      : hintFor(typeof name === 'string' ? name : '', EXTENDABLE);
     diagnostics.add(['spec', 'extends'], `${shown(name)} cannot be extended${hint}`);
     throw sortedError(diagnostics.list);
   }

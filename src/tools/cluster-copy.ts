@@ -1,4 +1,4 @@
-import { apiClient, type ClusterOptions } from '../app/startup/open-cluster.js';
+import { apiClient, type KubeOptions, readsCluster } from '../app/startup/kube-options.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import { hasStatus } from '../cluster/client/api-error.js';
 import { isAbsence, listObjects, type ListTarget, targetsOf } from '../cluster/client/list-objects.js';
@@ -12,17 +12,17 @@ import type { InputOptions } from '../input/options.js';
 import { loadServedResources, type Resources } from '../input/resources.js';
 import { warn } from '../input/summary.js';
 import { OfflineCluster } from '../manifests/offline-cluster.js';
-import { objectLabel } from '../render/protocol/keys.js';
+import { objectLabel, refKey } from '../render/protocol/keys.js';
 import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 import { ownNamespace } from '../util/own-namespace.js';
 import { inPool } from '../util/pool.js';
 import { messageOf } from '../util/system-error.js';
 import { UsageError } from '../util/usage-error.js';
+import { standIn } from './diff/assumed-objects.js';
+import { type PartlyReadable, standInsFor } from './unreadable-objects.js';
 
 const CONCURRENT_READS = 16;
 const UNREAD_MANIFESTS = 'some manifests could not be loaded; the warnings name them';
-
-export type KubeOptions = Omit<ClusterOptions, 'resources'>;
 
 export interface WorkResult<T> {
   readonly result: T;
@@ -61,16 +61,12 @@ export async function withObjects<T>(
   }
 }
 
-export function readsCluster({ kube, kubeconfig, context }: KubeOptions): boolean {
-  return (kube ?? kubeconfig ?? context) !== undefined;
-}
-
 interface CopyScope {
   /** The namespace of the install. */
   readonly namespace: string;
   /** If set, a forbidden list is a gap instead of an error, and is repeated for this namespace. */
   readonly userNamespace?: string;
-  /** Receives what could not be read. Templates see those objects as missing. */
+  /** Receives what could not be read. With `userNamespace`, templates see stand-ins for those objects. */
   readonly gaps: Set<string>;
 }
 
@@ -80,19 +76,24 @@ export async function copyCluster(
   config: RenderConfig,
   options: Pick<InputOptions, 'ingressClass' | 'gateway' | 'gatewayClass'>,
   scope: CopyScope,
-): Promise<OfflineCluster> {
+): Promise<PartlyReadable> {
   const cluster = new ClusterCopy(client, inNamespace(scope.namespace, config.watchedResources), scope);
   await cluster.load();
+  if (cluster.hasUnreadable) cluster.assume(await standInsFor(cluster, config, options.ingressClass !== undefined));
   const classes = new IngressClasses(config, options.ingressClass);
   cluster.apply([...classes.assumed(), ...new Gateways(config, cluster, options).assumed([])]);
   return cluster;
 }
 
 /** A local copy of a cluster's objects. It sends only GET requests, and `apply` changes only the copy. */
-class ClusterCopy extends OfflineCluster {
+class ClusterCopy extends OfflineCluster implements PartlyReadable {
   override readonly absent: string[] = [];
   /** The resources that the user may not list everywhere. */
   readonly #forbidden = new Set<string>();
+  /** The kinds of those, and whether the user may list them in `userNamespace`. */
+  readonly #unreadable = new Map<string, boolean>();
+  /** The texts of the stand-ins, by `refKey`. */
+  readonly #assumed = new Map<string, string | undefined>();
 
   constructor(
     private readonly client: ApiClient,
@@ -100,6 +101,20 @@ class ClusterCopy extends OfflineCluster {
     private readonly scope: CopyScope,
   ) {
     super();
+  }
+
+  get hasUnreadable(): boolean {
+    return this.#unreadable.size > 0;
+  }
+
+  isUnreadable(kind: string, namespace: string): boolean {
+    const mayListOwn = this.#unreadable.get(kind);
+    return mayListOwn !== undefined && !(mayListOwn && namespace === this.scope.userNamespace);
+  }
+
+  assume(objects: readonly ObjectChange[]): void {
+    for (const object of objects) this.#assumed.set(refKey(object), object.text);
+    this.apply(objects);
   }
 
   async load(): Promise<void> {
@@ -111,7 +126,9 @@ class ClusterCopy extends OfflineCluster {
         : [];
       if (!lists.includes(true)) this.absent.push(target.alias);
     }
-    if (this.#forbidden.size > 0) this.scope.gaps.add(`no permission to list all ${[...this.#forbidden].join(', ')}`);
+    const assumed = 'those that other objects name are assumed to exist and to belong to rendergate';
+    if (this.#forbidden.size > 0)
+      this.scope.gaps.add(`no permission to list all ${[...this.#forbidden].join(', ')}; ${assumed}`);
   }
 
   /** Returns false if the resource is absent, or if it is forbidden and the configuration works without it. */
@@ -140,6 +157,7 @@ class ClusterCopy extends OfflineCluster {
     this.#forbidden.add(target.resource);
     if (target.namespace !== undefined) return true;
     const listed = await listObjects(this.client, { ...target, namespace }).catch(() => undefined);
+    this.#unreadable.set(target.kind, listed !== undefined);
     this.apply(listed?.changes ?? []);
     return true;
   }
@@ -147,7 +165,7 @@ class ClusterCopy extends OfflineCluster {
   override async read(refs: readonly ObjectRef[]): Promise<readonly ObjectChange[]> {
     const objects: ObjectChange[] = [];
     await inPool([...refs.entries()], CONCURRENT_READS, async ([at, ref]) => {
-      objects[at] = { ...ref, text: await this.#get(ref) };
+      objects[at] = { ...ref, text: this.#assumed.get(refKey(ref)) ?? (await this.#get(ref)) };
     });
     return objects;
   }
@@ -157,9 +175,11 @@ class ClusterCopy extends OfflineCluster {
     try {
       return target && JSON.stringify(await this.client.json({ path: objectPath(target, namespace, name) }));
     } catch (error) {
-      if (!hasStatus(error, 404))
-        this.scope.gaps.add(`cannot read ${objectLabel(alias, namespace, name)}: ${messageOf(error)}`);
-      return undefined;
+      if (hasStatus(error, 404)) return undefined;
+      this.scope.gaps.add(`cannot read ${objectLabel(alias, namespace, name)}: ${messageOf(error)}`);
+      if (target === undefined || this.scope.userNamespace === undefined) return undefined;
+      const { apiVersion, kind } = target;
+      return JSON.stringify({ apiVersion, kind, metadata: { namespace, name }, ...(await standIn([{ kind }])) });
     }
   }
 }

@@ -1,6 +1,6 @@
 // Set-ups that only a class with ingress-nginx compatibility serves.
 import { describe, expect, it } from '@jest/globals';
-import { readEndpoints } from '../../src/tools/explain/endpoints.js';
+import { readEndpoints } from '../../src/render/traffic/endpoints.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import * as objects from '../support/objects.js';

@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import { parseRequest } from '../../src/tools/explain/parse-request.js';
 import { explainRequest } from '../../src/tools/explain/request.js';
+import { viewOfEngine } from '../../src/tools/live/view.js';
 import { Engine } from '../../src/tools/offline/engine.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { makeCa, sign } from '../support/client-pairs.js';
@@ -166,10 +167,11 @@ describe('a CORS preflight', () => {
     expect(answer.status).toBe(status);
     expect(answer.headers['access-control-allow-origin']).toBe(status === 204 ? ORIGIN : undefined);
     const asked = parseRequest({ url: `http://${host}${path}`, method: 'OPTIONS' });
-    const traces = await explainRequest(
-      { engine },
-      { ...asked, headers: Object.entries(headers), source: '127.0.0.1' },
-    );
+    const traces = await explainRequest(await viewOfEngine(engine), {
+      ...asked,
+      headers: Object.entries(headers),
+      source: '127.0.0.1',
+    });
     expect(traces[0].outcomes.map((outcome) => outcome.status ?? 200)).toEqual([status]);
   });
 });

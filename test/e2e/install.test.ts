@@ -197,7 +197,7 @@ describe('the printed installation, on a real kube-apiserver', () => {
   it('is removed by what --uninstall prints, and the cluster goes on', async () => {
     // Nothing runs here that would empty the Namespace, so nobody can wait for its end.
     const removed = lines(plane.mustKubectl(['delete', '--wait=false', '-f', '-'], await print('--uninstall')));
-    expect(removed).toHaveLength(objects.length - 1);
+    expect(removed).toHaveLength(objects.length - 2);
     expect(removed.at(0)).toContain('validatingwebhookconfiguration');
     for (const { kind, metadata } of objects.filter(
       (object) => !['Namespace', 'CustomResourceDefinition'].includes(object.kind),

@@ -5,6 +5,7 @@ import { expect } from '@jest/globals';
 import type { V1ConfigMap, V1PodList, V1Service } from '@kubernetes/client-node';
 import { ingress, rule } from '../support/objects.js';
 import { CLI, PROJECT_ROOT } from '../support/project.js';
+import { textOf } from '../tools/live/reported-view.js';
 import { requireTool } from './setup/assets.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
 import { scenario } from './setup/scenario.js';
@@ -27,6 +28,7 @@ async function upgrade(cluster: TestCluster, ...values: string[]): Promise<void>
     image,
     'server.replicas=1,server.drainSeconds=1,haproxy.replicas=1,haproxy.drainSeconds=3',
     'extraContext.routeMetrics=true',
+    'operators[0].kind=User,operators[0].name=operator',
   ];
   const all = [...base, ...values].map((value) => `--set=${value}`);
   const chart = join(PROJECT_ROOT, 'deploy/chart');
@@ -213,7 +215,7 @@ scenario('operating an install', (step) => {
     await expect(cluster.apply(site('shop', 'dry', BAD_ANNOTATION), '--dry-run=server')).rejects.toThrow('parsecs');
 
     await cluster.eventually(async () => {
-      const { code, output } = await rendergate(cluster, 'status');
+      const { code, output } = await rendergate(cluster, 'status', '--as=operator');
       expect(output).toMatch(/Routes: +2 serving[^]* leader [^]* current\n[^]*Nothing needs attention/);
       expect(output).toMatch(/Recent denials:\n.*Z \S+: CREATE Ingress shop\/bad\n.*timeout server/);
       expect(output).not.toContain('shop/dry');
@@ -221,6 +223,49 @@ scenario('operating an install', (step) => {
     });
     const { output } = await rendergate(cluster, 'routes', '--kube', '-n', 'shop');
     expect(output).toMatch(/^chart-example.local +\/ +ingress\/web +web:80 +1 .* serving$/m);
+  });
+
+  step('shows `view`, `edit` and the operator their part, and no more', async (cluster) => {
+    await cluster.kubectl(['create', 'namespace', 'blog']);
+    await cluster.apply(site('blog', 'private'));
+    await cluster.kubectl(['annotate', 'ingress', 'web', '-n', 'shop', 'rendergate.dev/deny-source-range=203.0.113.7']);
+    for (const role of ['view', 'edit'])
+      await cluster.kubectl(['create', 'rolebinding', role, `--clusterrole=${role}`, `--user=${role}`, '-n', 'shop']);
+    const may = (user: string, ...request: string[]): Promise<boolean> =>
+      cluster.kubectl(['auth', 'can-i', ...request, `--as=${user}`]).then(Boolean, () => false);
+
+    for (const user of ['view', 'edit']) {
+      const run = (...args: string[]) => rendergate(cluster, ...args, `--as=${user}`, '-n', 'shop');
+      await cluster.eventually(async () =>
+        expect(await run('routes')).toEqual({
+          code: 0,
+          output: expect.stringMatching(
+            /^HOST.*\n.*service\/web.*\nchart-example.local +\/ +ingress\/web +web:80 +1 .*deny list +serving\n/,
+          ),
+        }),
+      );
+      expect((await run('explain', '--url', WEB_URL, '--source=203.0.113.7')).output).toContain('is in the deny list');
+      const { code, output } = await run('status');
+      expect([code, output]).toEqual([0, expect.stringMatching(/Recent denials:\n.*CREATE Ingress shop\/bad/)]);
+      expect((await run('routes', '-A')).output).not.toContain('private');
+      expect(await may(user, 'list', 'routereports', '-n', 'blog')).toBe(false);
+      expect(await may(user, 'patch', 'routereports', '-n', 'shop')).toBe(false);
+    }
+    const { items } = await cluster.get<{ items: [] }>('routereports', '-n', 'shop');
+    expect(items.map(textOf).join()).not.toMatch(/blog|private|203\.0\.113/);
+
+    const all = await rendergate(cluster, 'routes', '-A', '--as=operator');
+    expect(all.output).toMatch(/^NAMESPACE[^]*\nblog +private.test .* failing\n/);
+    expect(await rendergate(cluster, 'wait', '--as=operator')).toMatchObject({ code: 0 });
+    for (const namespace of ['shop', 'rendergate', 'rendergate-published'])
+      for (const verb of ['get', 'list']) expect(await may('operator', verb, 'secrets', '-n', namespace)).toBe(false);
+    for (const resource of ['secrets', 'configmaps'])
+      expect(await may('system:serviceaccount:rendergate:rendergate', 'create', resource, '-n', 'shop')).toBe(false);
+
+    await cluster.kubectl(['delete', 'ingress', 'private', '-n', 'blog']);
+    await cluster.eventually(async () =>
+      expect(await cluster.kubectl(['get', 'routereports', '-n', 'blog', '-o', 'name'])).toBe(''),
+    );
   });
 
   step('names a quarantined object, a missing Service, a stale proxy and a refused configuration', async (cluster) => {

@@ -44,6 +44,10 @@ async function storedState(cluster: TestCluster): Promise<object> {
   };
 }
 
+function reports(cluster: TestCluster): Promise<string> {
+  return cluster.kubectl(['get', 'routereports', '-n', 'shop', '-o', 'name']);
+}
+
 /** The value of curl's `--pinnedpubkey` for the generated default certificate. */
 async function defaultKeyPin(cluster: TestCluster): Promise<string> {
   const { 'tls.crt': encoded = '' } = await secretData(cluster, 'rendergate-default-tls');
@@ -126,9 +130,11 @@ scenario(`helm upgrade from ${LATEST_RELEASE}, and helm rollback`, (step) => {
   step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
     const upgrade = ['upgrade', 'rendergate', join(PROJECT_ROOT, 'deploy/chart'), '--reuse-values'];
     await expectSeamless(cluster, [...upgrade, '--set=image.tag=new'], 'new');
+    await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
   });
 
   step('so does the rollback', async (cluster) => {
     await expectSeamless(cluster, ['rollback', 'rendergate'], 'old');
+    await cluster.eventually(async () => expect(await reports(cluster)).toBe(''));
   });
 });

@@ -75,6 +75,9 @@ scenario('helm install with watchNamespaces', (step) => {
     await cluster.kubectl(['wait', '--for=condition=Programmed', 'gateway/edge', '-n', 'shop', TIMEOUT]);
     await cluster.eventually(async () => {
       expect(await cluster.kubectl(['get', 'events', '-n', 'shop'])).toContain('ServiceMissing');
+      expect(await cluster.kubectl(['get', 'routereports', '-A', '-o', 'name'])).toMatch(
+        /rendergate\.0[^]*summary|summary[^]*rendergate\.0/,
+      );
     });
   });
 

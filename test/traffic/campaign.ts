@@ -3,8 +3,10 @@ import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { ImpactReport } from '../../src/render/protocol/traffic.js';
 import { parseRequest } from '../../src/tools/explain/parse-request.js';
+import { ViewTraffic } from '../../src/tools/explain/reported-traffic.js';
 import { explainRequest } from '../../src/tools/explain/request.js';
 import { routeTable } from '../../src/tools/routes/route-table.js';
+import { reportedView } from '../tools/live/reported-view.js';
 import { Engine } from '../../src/tools/offline/engine.js';
 import { deleted, shippedWith, stored } from '../deploy/gateway-support.js';
 import { Random } from '../fuzz/random.js';
@@ -129,13 +131,16 @@ class History {
   async #sample(): Promise<Sample[]> {
     const sent = this.#requests.flatMap((request) => [request, ...companionsOf(request)]);
     const observations = await observe(await this.engine.host.request('acceptedFiles', null), sent);
-    const { routes } = await routeTable({ engine: this.engine });
+    const view = await reportedView(this.engine);
+    const { routes } = await routeTable(view);
+    const traffic = new ViewTraffic(view);
     const samples: Sample[] = [];
     for (const request of this.#requests) {
       const header = Object.entries(request.headers).map(([name, value]) => `${name}: ${value}`);
       const entryPoints = await explainRequest(
-        { engine: this.engine },
+        view,
         parseRequest({ ...request, url: urlOf(request), header }),
+        traffic,
       );
       const explained = entryPoints.find(({ entryPoint }) => entryPoint === entryPointOf(request));
       const [observed = {}, ...companions] = observations.splice(0, 1 + companionsOf(request).length);

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import { parseRequest } from '../../src/tools/explain/parse-request.js';
 import { explainRequest } from '../../src/tools/explain/request.js';
+import { viewOfEngine } from '../../src/tools/live/view.js';
 import { Engine } from '../../src/tools/offline/engine.js';
 import { HTTP_LISTENER, httpRoute, prefixRule } from '../deploy/gateway-objects.js';
 import { gateway, gatewayClass, shippedWith, stored } from '../deploy/gateway-support.js';
@@ -73,7 +74,7 @@ it.each([
   ['GET', 'http://denied.test/cart', 'forward'],
   ['GET', 'http://staff.test/', 403],
 ])('answers %s %s with %s', async (method, url, expected) => {
-  const [{ outcomes, unevaluated }] = await explainRequest({ engine }, parseRequest({ url, method }));
+  const [{ outcomes, unevaluated }] = await explainRequest(await viewOfEngine(engine), parseRequest({ url, method }));
   expect([outcomes.map(({ status, type }) => status ?? type), unevaluated]).toEqual([[expected], []]);
 });
 
@@ -83,14 +84,16 @@ it.each([
 ])('answers %s with %s if a route with a CORS filter lacks its Secret for authentication', async (method, status) => {
   const header = ['origin: https://app.test', 'access-control-request-method: GET'];
   const request = parseRequest({ url: 'http://api.test:8080/', method, header });
-  const { outcomes } = (await explainRequest({ engine }, request)).find(({ answer }) => answer !== undefined);
+  const { outcomes } = (await explainRequest(await viewOfEngine(engine), request)).find(
+    ({ answer }) => answer !== undefined,
+  );
   expect(outcomes).toMatchObject([{ status }]);
 });
 
 it.each(['https://bad.test/', 'https://bad.test:8443/..', 'https://other.test:8443/'])(
   'says that a missing Secret refuses the connection for %s',
   async (url) => {
-    const entryPoints = await explainRequest({ engine }, parseRequest({ url }));
+    const entryPoints = await explainRequest(await viewOfEngine(engine), parseRequest({ url }));
     const { outcomes } = entryPoints.find(({ entryPoint }) => entryPoint.startsWith('Gateway'));
     expect(outcomes).toEqual([{ type: 'failure', share: 1, cause: expect.stringContaining('gone') }]);
   },

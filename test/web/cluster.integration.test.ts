@@ -52,10 +52,13 @@ test('explains a typed URL, and what is wrong with one', async () => {
 
 test('reads the cluster again, and says what it could not see', async () => {
   install.objects = [ingressClass, broken];
+  install.hasReports = false;
   install.forbids = (path) => path.includes('edge-published');
   await page.getByRole('button', { name: 'Refresh' }).click();
   await counted('1 of 1,');
-  expect(await page.locator('.notice').allInnerTexts()).toContainEqual(expect.stringContaining('the published output'));
+  expect(await page.locator('.notice').allInnerTexts()).toContainEqual(
+    expect.stringContaining('the configuration in use'),
+  );
   expect([[...install.methods], errors]).toEqual([['GET'], []]);
 });
 

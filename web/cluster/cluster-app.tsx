@@ -47,7 +47,7 @@ export function ClusterApp({ cluster }: ClusterSession): VNode {
           </p>
         )}
         {table?.gaps.map((gap) => (
-          <p class="notice">The states are not verified: {gap}</p>
+          <p class="notice">This list may be incomplete: {gap}</p>
         ))}
         <ExplainBox asked={asked} readAt={table?.readAt} onAsk={setAsked} />
         {table && <RouteList routes={table.routes} onExplain={(url) => setAsked({ url })} />}

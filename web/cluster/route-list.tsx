@@ -1,12 +1,11 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { isProblem, ROUTE_STATES } from '../../src/render/protocol/route-report.js';
 import {
   accessText,
   endpointsText,
-  isProblem,
   objectText,
   pathText,
-  ROUTE_STATES,
   type RouteRow,
   servicesText,
 } from '../../src/tools/routes/route-row.js';

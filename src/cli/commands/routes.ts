@@ -17,6 +17,7 @@ export function addRoutesCommand(root: Command): void {
         'With -n, list only that namespace. With --kube, the default is the namespace of the context.',
     )
     .option('-A, --all-namespaces', 'list the routes of all namespaces')
+    .option('-w, --watch', 'after listing the routes of an install, print the rows that change')
     .option('--host <name>', 'list only the routes that may take requests for this host')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(['text', 'wide', 'json', 'yaml']).default('text'),

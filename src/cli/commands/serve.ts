@@ -110,6 +110,10 @@ function addTlsOptions(serve: Command): void {
       objectName,
     )
     .option(
+      '--route-reports <owner>',
+      'write a RouteReport for each namespace; they are deleted with the ClusterRole of this name',
+    )
+    .option(
       '--generate-certificate <name>',
       'create this TLS Secret with an untrusted certificate if it is missing, for use as a default certificate',
       objectName,

@@ -3,12 +3,12 @@ import type { WaitOptions } from '../../tools/status/wait.js';
 import { seconds } from '../arguments.js';
 import { examples } from '../examples.js';
 import { withInstall } from '../input-options.js';
-import { withKubeconfig } from '../options.js';
+import { withKubectlFlags } from '../options.js';
 
 const EXAMPLES = examples(['Wait after helm upgrade or helm rollback', 'wait --timeout 60']);
 
 export function addWaitCommand(root: Command): void {
-  withInstall(withKubeconfig(root.command('wait')))
+  withInstall(withKubectlFlags(root.command('wait')))
     .summary('Wait until an install serves its newest configuration')
     .description(
       'Wait until every Ready proxy runs an output of the configuration that is stored in the cluster. ' +

@@ -1,6 +1,15 @@
 import { BlockList, isIPv6 } from 'node:net';
-import type { AccessRule, Answer, AnswerBackend, RequestTrace } from '../../render/protocol/traffic.js';
-import type { Endpoints } from './endpoints.js';
+import {
+  type AccessRule,
+  type Answer,
+  type AnswerBackend,
+  type Failure,
+  failureText,
+  type RequestTrace,
+} from '../../render/protocol/traffic.js';
+
+/** As HOST:PORT. Undefined if they could not be read. */
+export type KnownEndpoints = Readonly<Record<'main' | 'canary', readonly string[] | undefined>>;
 
 /** What happens to a request. A rule with several backends has an outcome for each. */
 export interface Outcome {
@@ -27,23 +36,22 @@ export interface Prediction {
 /** Follows the order of a backend's rules: fixed responses, the redirect to HTTPS, access rules, other redirects, and the servers. */
 export function predict(
   { answer, refusal }: RequestTrace,
-  endpoints: ReadonlyMap<string, Endpoints>,
+  endpoints: ReadonlyMap<string, KnownEndpoints>,
   source: string | undefined,
 ): Prediction {
   const unevaluated: AccessRule[] = [];
   const only = (outcome: Omit<Outcome, 'share'>): Prediction => ({ outcomes: [{ ...outcome, share: 1 }], unevaluated });
-  if (answer === undefined) return only({ type: 'failure', ...refusal });
-  if (failsAsAWhole(answer)) return only({ type: 'failure', ...answer.failure });
+  if (answer === undefined) return only(failed(refusal));
+  if (failsAsAWhole(answer)) return only(failed(answer.failure));
   const action = answer.actions.find(({ status }) => status !== undefined);
   const type = (action?.status ?? 0) < 400 ? 'redirect' : 'failure';
   const response = action && ({ type, status: action.status, cause: action.description } as const);
   if (response !== undefined && (action?.scheme === 'http' || action?.isPublic === true)) return only(response);
   // An access rule that cannot be enforced refuses every client.
-  if (answer.backends.every(({ failure }) => failure?.status === 403))
-    return only({ type: 'failure', ...answer.failure });
+  if (answer.backends.every(({ failure }) => failure?.status === 403)) return only(failed(answer.failure));
   for (const rule of answer.access) {
-    if (rule.sources === undefined || source === undefined) unevaluated.push(rule);
-    else if (isListed(source, rule.values ?? []) === (rule.sources === 'deny')) {
+    if (rule.sources === undefined || rule.values === undefined || source === undefined) unevaluated.push(rule);
+    else if (isListed(source, rule.values) === (rule.sources === 'deny')) {
       const cause = `${source} is ${rule.sources === 'deny' ? 'in' : 'not in'} the ${rule.type}`;
       return only({ type: 'failure', status: rule.status, cause });
     }
@@ -55,6 +63,10 @@ export function predict(
   return { outcomes: outcomes.sort((a, b) => b.share - a.share), unevaluated };
 }
 
+function failed(failure: Failure | undefined): Omit<Outcome, 'share'> {
+  return { type: 'failure', ...(failure && { status: failure.status, cause: failureText(failure) }) };
+}
+
 function failsAsAWhole({ failure, backends }: Answer): boolean {
   return failure !== undefined && !backends.some((one) => one.failure !== undefined && one.weight > 0);
 }
@@ -62,12 +74,12 @@ function failsAsAWhole({ failure, backends }: Answer): boolean {
 function outcomeOf(
   { name, service, failure }: AnswerBackend,
   share: number,
-  endpoints: Endpoints | undefined,
+  endpoints: KnownEndpoints | undefined,
 ): Outcome {
-  const { main = [], canary = [] } = endpoints ?? {};
+  const { main, canary = [] } = endpoints ?? { main: [] };
   const target = { share, backend: name, service, canaryEndpoints: canary.length > 0 ? canary : undefined };
-  if (failure !== undefined) return { type: 'failure', ...failure, ...target };
-  if (main.length > 0) return { type: 'forward', ...target, endpoints: main };
+  if (failure !== undefined) return { ...failed(failure), ...target };
+  if (main?.length !== 0) return { type: 'forward', ...target, endpoints: main };
   const cause = `${service === undefined ? `backend ${name}` : `Service ${service}`} has no ready endpoints`;
   return { type: 'failure', status: 503, cause, ...target, endpoints: [] };
 }

@@ -2,7 +2,7 @@
 export interface Report {
   readonly json: object;
   readonly lines: readonly string[];
-  readonly exitCode: 0 | 1;
+  readonly exitCode: 0 | 1 | 2;
 }
 
 /** Names and messages come from tenants: they must not send control sequences to a terminal. */

@@ -1,9 +1,10 @@
 import { examples } from '../../input/summary.js';
-import type { AccessRule, Match, NamedObject } from '../../render/protocol/traffic.js';
+import { type AccessRule, fieldOf, type Match } from '../../render/protocol/traffic.js';
 import { PENDING, type View } from '../live/view.js';
 import type { Outcome } from './outcomes.js';
 import { type ClientRequest, DEFAULT_PORTS } from './parse-request.js';
 import { printable, type Report } from './report.js';
+import type { ViewTraffic } from './reported-traffic.js';
 import { type ExplainedEntryPoint, explainRequest } from './request.js';
 
 type Row = readonly [label: string, text: string];
@@ -12,18 +13,19 @@ type Row = readonly [label: string, text: string];
 const MAX_LISTED = 10;
 const LABEL_WIDTH = 13;
 
-/** The exit code is 1 unless an entry point forwards or redirects the request. */
-export async function reportOnRequest(view: View, request: ClientRequest): Promise<Report> {
-  const all = await explainRequest(view, request);
+/** The exit code is 0 if an entry point forwards or redirects the request, and 2 if a rule that was not read may. */
+export async function reportOnRequest(view: View, request: ClientRequest, traffic?: ViewTraffic): Promise<Report> {
+  const all = await explainRequest(view, request, traffic);
   const answering = all.filter(({ answer }) => answer !== undefined);
   const entryPoints = answering.length > 0 ? answering : all;
   const { scheme, host, port, target, method, headers, source } = request;
-  const gaps = [...(view.gaps ?? [])];
+  const isUnknown = view.namespace !== undefined && answering.length === 0;
   // The query and the values of headers can be credentials.
   const url = `${scheme}://${host}${port === DEFAULT_PORTS[scheme] ? '' : `:${port}`}${target.replace(/\?.*/, '')}`;
   const lines = [
+    ...(view.gaps.size > 0 ? ['This answer is unverified:', ...[...view.gaps].map((gap) => `  ${gap}`), ''] : []),
     `${method} ${url}${source === undefined ? '' : ` from ${source}`}`,
-    ...(all.length === 0
+    ...(all.length === 0 && !isUnknown
       ? ['', `not served: no object declares a listener or rule for ${scheme} on port ${port}`]
       : []),
     ...entryPoints.flatMap((entryPoint) => [
@@ -31,12 +33,12 @@ export async function reportOnRequest(view: View, request: ClientRequest): Promi
       `Entry point: ${entryPoint.entryPoint}`,
       ...rowsOf(entryPoint).map(([label, text]) => `  ${label.padEnd(LABEL_WIDTH)}${text}`),
     ]),
-    ...(gaps.length > 0 ? ['', 'This answer is unverified, because something could not be seen.'] : []),
   ];
+  const isServed = entryPoints.some(({ outcomes }) => outcomes.some(({ type }) => type !== 'failure'));
   return {
     json: { request: { method, url, headers: headers.map(([name]) => name), source }, entryPoints },
     lines: lines.map(printable),
-    exitCode: entryPoints.some(({ outcomes }) => outcomes.some(({ type }) => type !== 'failure')) ? 0 : 1,
+    exitCode: isUnknown ? 2 : isServed ? 0 : 1,
   };
 }
 
@@ -53,7 +55,10 @@ function rowsOf({ listener, certificate, answer, nearest, ...rest }: ExplainedEn
     ...(answer?.actions ?? []).flatMap(({ description }) => row('action', description)),
     ...outcomes.flatMap((outcome) => [
       ...row('result', outcomeText(outcome)),
-      ...row('endpoints', outcome.type === 'forward' ? examples(outcome.endpoints ?? [], MAX_LISTED) : undefined),
+      ...row(
+        'endpoints',
+        outcome.type === 'forward' && outcome.endpoints ? examples(outcome.endpoints, MAX_LISTED) : undefined,
+      ),
     ]),
     ...row('canary', answer?.canary && `Service ${answer.canary.service} for ${answer.canary.when}`),
     ...row('endpoints', canaryEndpoints.length > 0 ? examples(canaryEndpoints, MAX_LISTED) : undefined),
@@ -64,10 +69,6 @@ function rowsOf({ listener, certificate, answer, nearest, ...rest }: ExplainedEn
     ),
     ...row('pending', pending && PENDING),
   ];
-}
-
-export function fieldOf({ kind, namespace, name }: NamedObject, field?: string): string {
-  return `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}${field === undefined ? '' : `, ${field}`}`;
 }
 
 function matchText({ host, path, pathType, method, headers = [], query = [] }: Match): string {

@@ -1,19 +1,11 @@
 import { gunzipSync } from 'node:zlib';
-import { CONFIG_SOURCE, parseConfigSource } from '../../app/accepted/config-source.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { hasStatus } from '../../cluster/client/api-error.js';
 import { RECORD_FIELD } from '../../cluster/leader/shared-record.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import {
-  type OccurrenceIndex,
-  parseFiles,
-  parseIndex,
-  partName,
-  unpackPart,
-} from '../../dataplane/publish/published-occurrence.js';
+import { type OccurrenceIndex, parseIndex } from '../../dataplane/publish/published-occurrence.js';
 import { NAME, PUBLISHED_NAME, publishedNamespace, QUARANTINE_SECRET } from '../../install/manifest.js';
 import type { StoredQuarantine } from '../../render/protocol/objects.js';
-import type { FlatFile } from '../../render/protocol/outputs.js';
 import { messageOf } from '../../util/system-error.js';
 import { UsageError } from '../../util/usage-error.js';
 
@@ -29,8 +21,7 @@ interface Registrations {
   }[];
 }
 
-/** The leader deletes the parts of an older output, which may happen between two reads. */
-const PUBLISHED_ATTEMPTS = 3;
+export const NO_INSTALL = 'the cluster has no webhook of rendergate; name its namespace with --install-namespace';
 
 /** The namespace is never guessed, because whoever can write Secrets there chooses the templates that run locally. */
 export class HiddenInstallError extends UsageError {
@@ -53,13 +44,19 @@ export async function findInstall(client: ApiClient): Promise<string | undefined
   const webhooks = registrations.items.flatMap((registration) => registration.webhooks ?? []);
   const namespaces = [...new Set(webhooks.flatMap(({ clientConfig }) => clientConfig.service?.namespace ?? []))];
   if (namespaces.length <= 1) return namespaces[0];
-  throw new UsageError(`rendergate is installed in ${namespaces.join(' and ')}; choose one with --install-namespace`);
+  throw severalInstalls(namespaces);
+}
+
+export function severalInstalls(namespaces: readonly string[]): UsageError {
+  return new UsageError(`rendergate is installed in ${namespaces.join(' and ')}; choose one with --install-namespace`);
 }
 
 /** Reads what an install has stored, with the user's permissions. A failed read returns undefined and adds a gap. */
 export class Install {
   /** What could not be seen, and why. */
   readonly gaps = new Set<string>();
+  /** One of the gaps is a missing permission. */
+  isForbidden = false;
 
   constructor(
     readonly client: ApiClient,
@@ -70,6 +67,7 @@ export class Install {
     try {
       return await read();
     } catch (error) {
+      this.isForbidden ||= hasStatus(error, 403);
       this.gaps.add(`cannot read ${what}: ${messageOf(error).split('\n')[0]}`);
       return undefined;
     }
@@ -78,6 +76,7 @@ export class Install {
   acceptedConfig(): Promise<AcceptedConfig | undefined> {
     return this.attempt('the configuration in use', async () => {
       const stored = await this.#record(publishedNamespace(this.namespace), `${PUBLISHED_NAME}-accepted-config`);
+      const { CONFIG_SOURCE, parseConfigSource } = await import('../../app/accepted/config-source.js');
       const source = CONFIG_SOURCE.parse(stored);
       const title = { shipped: 'shipped', files: 'mounted files', object: 'RenderConfig object' }[source.kind];
       return { config: parseConfigSource(source), title };
@@ -96,32 +95,10 @@ export class Install {
   }
 
   publishedIndex(): Promise<OccurrenceIndex | undefined> {
-    return this.attempt('the published output', () => this.#index());
-  }
-
-  /** Leaves out the files with Secret data. */
-  publishedFiles(): Promise<readonly FlatFile[] | undefined> {
     return this.attempt('the published output', async () => {
-      for (let attempt = 1; ; attempt++) {
-        const { parts } = await this.#index();
-        try {
-          const json = Buffer.concat(await Promise.all(parts.map((digest) => this.#part(digest))));
-          return parseFiles(json.toString('utf8')).filter(({ sensitive }) => !sensitive);
-        } catch (error) {
-          if (!hasStatus(error, 404) || attempt === PUBLISHED_ATTEMPTS) throw error;
-        }
-      }
+      const text = await this.#secret(publishedNamespace(this.namespace), PUBLISHED_NAME, 'index.json');
+      return parseIndex(text.toString('utf8'));
     });
-  }
-
-  async #index(): Promise<OccurrenceIndex> {
-    const text = await this.#secret(publishedNamespace(this.namespace), PUBLISHED_NAME, 'index.json');
-    return parseIndex(text.toString('utf8'));
-  }
-
-  async #part(digest: string): Promise<Buffer> {
-    const packed = await this.#secret(publishedNamespace(this.namespace), partName(PUBLISHED_NAME, digest), 'part');
-    return unpackPart(packed, digest);
   }
 
   async #record(namespace: string, name: string): Promise<unknown> {

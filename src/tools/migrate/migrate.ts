@@ -1,4 +1,5 @@
-import { type KubeOptions, withObjects } from '../cluster-copy.js';
+import type { KubeOptions } from '../../app/startup/kube-options.js';
+import { withObjects } from '../cluster-copy.js';
 import { loadCommandConfig } from '../command-config.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
 import type { InputOptions } from '../../input/options.js';

@@ -4,7 +4,7 @@ import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import type { Impact, RequestTrace, Scheme } from '../../render/protocol/traffic.js';
 import { groupBy } from '../../util/group-by.js';
-import { readEndpoints } from '../explain/endpoints.js';
+import { readEndpoints } from '../../render/traffic/endpoints.js';
 import { DEFAULT_PORTS } from '../explain/parse-request.js';
 import type { Engine } from '../offline/engine.js';
 import { PLACEHOLDER } from './bypass.js';

@@ -11,7 +11,7 @@ import { orClose } from '../../util/or-close.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import type { Example, Workspace } from './api.js';
 import { guardedChecker } from '../../check/check-guard.js';
-import { readsCluster } from '../cluster-copy.js';
+import { readsCluster } from '../../app/startup/kube-options.js';
 import { type ClusterPlaygroundOptions, startClusterPlayground } from './cluster-playground.js';
 import { loadCompletions } from './completions.js';
 import { Evaluator } from './evaluator.js';

@@ -1,20 +1,6 @@
 // The JSON of `rendergate routes` (docs/guides/routes.md). The playground's page imports it too.
-import type { AccessRule, Match, NamedObject } from '../../render/protocol/traffic.js';
-
-/** The problems come first. `configured` stands for `serving` and `no-endpoints` if no endpoints are known. */
-export const ROUTE_STATES = [
-  'quarantined',
-  'rejected',
-  'failing',
-  'no-endpoints',
-  'stale',
-  'pending',
-  'shadowed',
-  'serving',
-  'configured',
-] as const;
-
-export type RouteState = (typeof ROUTE_STATES)[number];
+import type { Diagnosis, ReportedRoute } from '../../render/protocol/route-report.js';
+import type { AccessRule, NamedObject } from '../../render/protocol/traffic.js';
 
 export interface RouteBackend {
   /** "namespace/name:port". */
@@ -24,32 +10,21 @@ export interface RouteBackend {
   readonly endpoints: readonly string[] | undefined;
 }
 
-export interface RouteRow {
+export interface RouteRow extends Diagnosis, Pick<ReportedRoute, 'rule' | 'entryPoint' | 'match' | 'tls' | 'actions'> {
   readonly object: Pick<NamedObject, 'kind' | 'namespace' | 'name'>;
-  /** The field of the object, such as spec.rules[0]. */
-  readonly rule?: string | undefined;
-  /** These two are absent if the object, or this rule of it, is left out of the configuration. */
-  readonly entryPoint?: string | undefined;
-  readonly match?: Match | undefined;
   readonly backends: readonly RouteBackend[];
-  /** The certificate's Secret as "namespace/name", or "passthrough". */
-  readonly tls?: string | undefined;
+  /** `values` is absent if the user may not read them. */
   readonly access: readonly Pick<AccessRule, 'type' | 'values'>[];
-  /** Redirects, rewrites and canaries, in words. */
-  readonly actions: readonly string[];
-  readonly state: RouteState;
-  readonly cause?: string | undefined;
-  readonly fix?: string | undefined;
+  /** When a `pending` object was changed, in RFC 3339. */
+  readonly since?: string | undefined;
 }
 
 export interface RouteTable {
+  /** `reports`: what the install serves. `render`: a prediction. */
+  readonly source: 'reports' | 'render';
   readonly routes: readonly RouteRow[];
-  /** What could not be seen. Unless it is empty, the states are predictions. */
+  /** What could not be seen. */
   readonly gaps: readonly string[];
-}
-
-export function isProblem({ state }: Pick<RouteRow, 'state'>): boolean {
-  return ROUTE_STATES.indexOf(state) <= ROUTE_STATES.indexOf('no-endpoints');
 }
 
 export function objectText({ object: { kind, namespace, name } }: Pick<RouteRow, 'object'>): string {

@@ -1,104 +1,108 @@
-import { refKey } from '../../render/protocol/keys.js';
-import { type ObjectRef, quarantineEffect, type QuarantineEntry } from '../../render/protocol/objects.js';
-import type { Answer, DeclaredRoute, Failure, RouteList } from '../../render/protocol/traffic.js';
-import { groupBy } from '../../util/group-by.js';
-import { UsageError } from '../../util/usage-error.js';
-import { type Endpoints, readEndpoints } from '../explain/endpoints.js';
-import { fieldOf } from '../explain/request-report.js';
-import { isPending, PENDING, servedConfig, type View } from '../live/view.js';
-import { absentRoutes, type Diagnosis, quarantineDiagnosis } from './absent-routes.js';
+import * as report from '../../render/protocol/route-report.js';
+import { reveal } from '../../render/traffic/withheld.js';
+import {
+  changedAt,
+  type EndpointLookup,
+  listedEndpoints,
+  type LiveObject,
+  revisionReader,
+} from '../live/live-objects.js';
+import { PENDING, type View } from '../live/view.js';
 import { objectText, pathText, type RouteRow, type RouteTable } from './route-row.js';
 
-interface Context {
-  readonly view: View;
-  /** Undefined for manifests without EndpointSlices. */
-  readonly endpoints: ReadonlyMap<string, Endpoints> | undefined;
-  readonly quarantined: ReadonlyMap<string, QuarantineEntry>;
-  readonly faults: ReadonlyMap<string, RouteList['faults']>;
+/** How the cluster's object compares with the reported one. */
+interface Comparison {
+  /** Set if it is the reported revision. */
+  readonly same?: LiveObject;
+  readonly difference?: report.Diagnosis & Pick<RouteRow, 'since'>;
 }
 
-/** Every route of a view, sorted by host and path. Throws UsageError if they are unknown. */
+type Reported = report.ReportedObject & { readonly namespace: string };
+
+const FIX = 'if this lasts, ask an operator to run rendergate status';
+const STALE = { state: 'stale', cause: 'the object is deleted, and the install still serves it', fix: FIX } as const;
+const UNSEEN = 'the install has not seen the object yet, and may not be its controller';
+const NO_ROUTE = { backends: [], access: [], actions: [] };
+
+/** Every route of a view, sorted by host and path. */
 export async function routeTable(view: View): Promise<RouteTable> {
-  const { engine, gaps = [] } = view;
-  if (!engine.host.rooted) throw new UsageError(`there is no accepted configuration: ${engine.problem ?? 'no render'}`);
-  const list = await engine.host.request('listRoutes', null);
-  if (list === null) throw new UsageError('the templates must declare their routes with declareTraffic');
-  const backends = new Set(list.routes.flatMap(({ answer }) => answer.backends.map(({ name }) => name)));
-  const context: Context = {
-    view,
-    endpoints: knowsEndpoints(view) ? readEndpoints(await servedConfig(view), backends) : undefined,
-    quarantined: new Map(engine.quarantined.map((entry) => [refKey(entry), entry])),
-    faults: groupBy(list.faults, ({ object }) => refKey(object)),
-  };
-  const rows = [...list.routes.map((route) => rowOf(route, context)), ...absentRoutes(view, list)];
-  return { routes: sorted(rows), gaps: [...gaps] };
-}
-
-function knowsEndpoints({ engine, live }: View): boolean {
-  if (live !== undefined) return true;
-  const slices = engine.config.watchedResources.filter(({ kind }) => kind === 'EndpointSlice');
-  const isSlice = (object: ObjectRef): boolean => slices.some(({ alias }) => alias === object.alias);
-  return [...engine.cluster.objects()].some(isSlice);
-}
-
-function rowOf(route: DeclaredRoute, context: Context): RouteRow {
-  const { entryPoint, answer, isPassthrough } = route;
-  const { object, rule, match, canary } = answer;
-  return {
-    object: { kind: object.kind, namespace: object.namespace, name: object.name },
-    rule,
-    entryPoint,
-    match,
-    backends: answer.backends.flatMap(({ name, service, weight }) => {
-      const endpoints = context.endpoints && (context.endpoints.get(name)?.main ?? []);
-      return service === undefined ? [] : { service, weight, endpoints };
-    }),
-    tls: isPassthrough ? 'passthrough' : answer.certificate,
-    access: answer.access.map(({ type, values }) => ({ type, values })),
-    actions: [
-      ...answer.actions.map(({ description }) => description),
-      ...(canary === undefined ? [] : [`canary ${canary.service} for ${canary.when}`]),
-    ],
-    ...diagnose(route, context),
-  };
-}
-
-function diagnose({ answer, shadowed, forwards }: DeclaredRoute, context: Context): Diagnosis {
-  const { view, endpoints, quarantined } = context;
-  const entry = quarantined.get(refKey(answer.object));
-  if (entry !== undefined) return quarantineDiagnosis(entry.reason, quarantineEffect(entry));
-  if (shadowed !== undefined) {
-    const taker = shadowed.by === undefined ? 'no listener' : fieldOf(shadowed.by, shadowed.field);
-    return { state: 'shadowed', cause: `${taker} takes these requests`, fix: 'change its host or path, or remove it' };
-  }
-  if (isPending(view, answer.match.host, answer.backends))
-    return { state: 'pending', cause: PENDING, fix: 'if this lasts, run rendergate status' };
-  if (answer.failure !== undefined) return failureDiagnosis(answer, answer.failure, context);
-  if (endpoints === undefined) return { state: 'configured' };
-  const empty = answer.backends.find(
-    ({ name, service, weight }) => service !== undefined && weight > 0 && !endpoints.get(name)?.main.length,
+  const objects = view.parts.flatMap(({ namespace, objects }) => objects.map((object) => ({ ...object, namespace })));
+  const backends = objects.flatMap(({ routes }) => routes.flatMap((route) => route.backends));
+  const services = backends.filter(({ servers }) => servers.ports !== undefined).map(({ service }) => service);
+  const [endpoints = listedEndpoints, ...compared] = await Promise.all([
+    view.live?.endpoints(services, view.namespace === undefined),
+    ...view.sources.map((source) => compare(view, source, objects)),
+  ]);
+  const comparisons = new Map(compared.flatMap((one) => [...one.comparisons]));
+  const rows = objects.flatMap((object) =>
+    object.routes.map((route) => rowOf(object, route, comparisons.get(object) ?? {}, endpoints, view)),
   );
-  if (empty === undefined || !forwards) return { state: 'serving' };
-  return {
-    state: 'no-endpoints',
-    cause: `Service ${empty.service} has no ready endpoints`,
-    fix: "check the Service's selector and the readiness of its Pods",
-  };
+  const routes = sorted([...rows, ...compared.flatMap((one) => one.rows)]);
+  return { source: view.live === undefined ? 'render' : 'reports', routes, gaps: [...view.gaps] };
 }
 
-function failureDiagnosis({ object, rule, backends }: Answer, failure: Failure, { faults }: Context): Diagnosis {
-  // A cause may end with a semicolon and its fix.
-  const [, cause = failure.cause, advice] = /^(.*); (.*?)$/s.exec(failure.cause) ?? [];
-  const declared = faults.get(refKey(object))?.find((fault) => cause.includes(fault.cause))?.fix;
-  const general = `${cause.endsWith(' is missing') ? 'create it, or ' : ''}correct ${fieldOf(object, rule)}`;
-  const isPartial =
-    backends.some((one) => one.failure?.cause === failure.cause) &&
-    backends.some((one) => !one.failure && one.weight > 0);
-  return {
-    state: 'failing',
-    cause: `${failure.status ?? 'connection refused'}${isPartial ? ' for some requests' : ''}: ${cause}`,
-    fix: advice ?? declared ?? general,
-  };
+/** `rows` are for the changed objects that have no route in the reports. */
+async function compare(
+  { live, namespace, gaps }: View,
+  source: report.ReportSource,
+  objects: readonly Reported[],
+): Promise<{ readonly comparisons: ReadonlyMap<Reported, Comparison>; readonly rows: readonly RouteRow[] }> {
+  const own = objects.filter(({ alias, revision }) => alias === source.alias && revision !== undefined);
+  const listed = await live?.list(source, namespace);
+  if (listed === undefined) {
+    if (live !== undefined && own.some(({ routes }) => routes.length > 0))
+      gaps.add(`cannot list ${source.resource}, so newer changes of them would not be shown as pending`);
+    return { comparisons: new Map(), rows: [] };
+  }
+  const byName = new Map(own.map((object) => [`${object.namespace}/${object.name}`, object]));
+  const comparisons = new Map<Reported, Comparison>(own.map((object) => [object, { difference: STALE }]));
+  const revisionOf = revisionReader(source);
+  const rows = listed.flatMap((current): RouteRow | [] => {
+    const { namespace, name } = current.metadata;
+    const object = byName.get(`${namespace}/${name}`);
+    if (object?.revision === revisionOf(current)) {
+      comparisons.set(object, { same: current });
+      return [];
+    }
+    const hasRoutes = object !== undefined && object.routes.length > 0;
+    const difference = {
+      state: 'pending',
+      cause: object ? PENDING : UNSEEN,
+      fix: FIX,
+      since: changedAt(current),
+    } as const;
+    if (object !== undefined) comparisons.set(object, { difference });
+    return hasRoutes ? [] : { object: { kind: source.kind, namespace, name }, ...NO_ROUTE, ...difference };
+  });
+  return { comparisons, rows };
+}
+
+function rowOf(
+  { kind, namespace, name }: Reported,
+  { isAnswered, ...route }: report.ReportedRoute,
+  { same, difference }: Comparison,
+  endpointsOf: EndpointLookup,
+  { lacksEndpoints }: View,
+): RouteRow {
+  const backends = route.backends.map(({ service, weight, servers }) => ({
+    ...{ service, weight },
+    endpoints: lacksEndpoints
+      ? undefined
+      : endpointsOf(service, servers.ports || servers.addresses ? servers : undefined),
+  }));
+  const access = route.access.map(({ type, values }) => {
+    const revealed = values?.map((value) => reveal(value, same));
+    return { type, values: revealed?.every((value) => value !== undefined) ? revealed : undefined };
+  });
+  const row = { object: { kind, namespace, name }, ...route, backends, access };
+  if (difference !== undefined) return { ...row, ...difference };
+  if (lacksEndpoints && (route.state === 'serving' || route.state === 'no-endpoints'))
+    return { ...row, state: 'configured', cause: undefined, fix: undefined };
+  // The leader may not have published the loss of the last Pod yet.
+  const empty = backends.find(({ weight, endpoints }) => weight > 0 && endpoints?.length === 0);
+  return route.state === 'serving' && empty && !isAnswered
+    ? { ...row, ...report.withoutEndpoints(empty.service) }
+    : row;
 }
 
 function sorted(rows: readonly RouteRow[]): readonly RouteRow[] {

@@ -1,6 +1,6 @@
 import { columns } from '../columns.js';
 import { printable } from '../explain/report.js';
-import { ROUTE_STATES } from '../routes/route-row.js';
+import { ROUTE_STATES } from '../../render/protocol/route-report.js';
 import type { PodStatus, Problem, StatusReport } from './report.js';
 
 /** The text shows this many. JSON has them all. */
@@ -11,11 +11,15 @@ export function statusLines(report: StatusReport): readonly string[] {
   const { namespace, configuration, servers, proxies, routes, denials, problems, gaps } = report;
   const counts = ROUTE_STATES.flatMap((state) => (routes[state] === undefined ? [] : `${routes[state]} ${state}`));
   const podCells = ({ name, ready, restarts }: PodStatus): string[] => [name, ready ? 'yes' : 'no', `${restarts}`];
+  const ofInstall = [
+    ['Namespace:', namespace],
+    ['Configuration:', configuration.source ?? 'unknown'],
+    ['Published:', configuration.published ?? 'unknown'],
+  ];
   return [
+    ...(gaps.length > 0 ? ['This report is incomplete. See "Could not be seen" below.', ''] : []),
     ...columns([
-      ['Namespace:', namespace],
-      ['Configuration:', configuration.source ?? 'unknown'],
-      ['Published:', configuration.published ?? 'unknown'],
+      ...(report.scope === undefined ? ofInstall : [['Namespace:', report.scope]]),
       ['Routes:', `${counts.join(', ') || 'none'}${gaps.length > 0 ? ' (unverified)' : ''}`],
     ]),
     ...table(

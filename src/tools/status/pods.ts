@@ -1,6 +1,7 @@
 import { ApiError } from '../../cluster/client/api-error.js';
 import { type Component, selectorOf } from '../../install/manifest.js';
 import { HEALTH_PORT } from '../../install/ports.js';
+import type { HealthDocument } from '../../server/contract.js';
 import type { Install } from '../live/install.js';
 import type { PodStatus, Problem } from './report.js';
 
@@ -25,9 +26,11 @@ export interface Pod extends PodStatus {
   readonly whyNotReady: string;
 }
 
-export interface ReadyCheck {
-  readonly passes: boolean;
-  readonly note: string | undefined;
+type ReadyCheck = HealthDocument['checks'][number];
+
+export interface Health<Facts> {
+  readonly checks: ReadonlyMap<string, ReadyCheck>;
+  readonly facts: Facts | undefined;
 }
 
 const ANSWER_MS = 5_000;
@@ -79,9 +82,21 @@ export function isPortClosed(install: Install, pod: Pod): Promise<boolean> {
   );
 }
 
-export async function readyChecks(install: Install, pod: Pod): Promise<ReadonlyMap<string, ReadyCheck> | undefined> {
-  const lines = (await askPod(install, pod, '/readyz?verbose'))?.matchAll(/^\[([+-])\](\S+) \w+(?:: (.*))?$/gm);
-  return lines && new Map([...lines].map(([, sign, name = '', note]) => [name, { passes: sign === '+', note }]));
+/** A Pod of release 0.3 or earlier answers in the format of the API server, without facts. */
+export async function healthOf<Facts>(install: Install, pod: Pod): Promise<Health<Facts> | undefined> {
+  const text = await askPod(install, pod, '/readyz?verbose&output=json');
+  if (text === undefined) return undefined;
+  const lines = [...text.matchAll(/^\[([+-])\](\S+) \w+(?:: (.*))?$/gm)];
+  const { checks, facts } = text.startsWith('{')
+    ? (JSON.parse(text) as HealthDocument<Facts>)
+    : { checks: lines.map(([, sign, name = '', note]) => ({ name, passes: sign === '+', note })), facts: undefined };
+  return { checks: new Map(checks.map((check) => [check.name, check])), facts };
+}
+
+/** Whether a gauge of the Pod is 1. */
+export async function gaugesOf(install: Install, pod: Pod): Promise<(gauge: string) => boolean> {
+  const metrics = await askPod(install, pod, '/metrics');
+  return (gauge) => metrics?.includes(`\n${gauge} 1\n`) === true;
 }
 
 export function notReady(install: Install, pod: Pod, checks: ReadonlyMap<string, ReadyCheck> | undefined): Problem {

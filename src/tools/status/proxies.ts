@@ -1,9 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { FollowerFacts } from '../../app/pod-facts.js';
 import { type FollowerReport, parseFollowerReport } from '../../dataplane/follow/followers.js';
 import { HAPROXY_NAME } from '../../install/manifest.js';
 import type { Install } from '../live/install.js';
-import { askPod, isPortClosed, listPods, notReady, type Pod, readyChecks } from './pods.js';
+import { askPod, gaugesOf, healthOf, isPortClosed, listPods, notReady, type Pod } from './pods.js';
 import type { Findings, Problem, ProxyStatus } from './report.js';
+import { publicationOf } from './servers.js';
 
 interface Inspected {
   readonly proxy: ProxyStatus;
@@ -14,7 +16,7 @@ interface Inspected {
 const POLLS = 6;
 const POLL_MS = 1_000;
 
-export async function proxyFindings(install: Install): Promise<Findings<ProxyStatus>> {
+export async function proxyFindings(install: Install, leader?: Pod): Promise<Findings<ProxyStatus>> {
   const pods = await listPods(install, 'haproxy');
   if (pods?.length === 0) {
     const fix = `see kubectl -n ${install.namespace} get deployments,daemonsets,pods`;
@@ -22,7 +24,7 @@ export async function proxyFindings(install: Install): Promise<Findings<ProxySta
   }
   const closed = await Promise.all((pods ?? []).map(async (pod) => pod.ready && (await isPortClosed(install, pod))));
   const following = (pods ?? []).filter((_, at) => closed[at] !== true);
-  const { reports, digests } = await awaitCurrent(install, following);
+  const { reports, digests } = await awaitCurrent(install, following, leader);
   const inspected = await Promise.all(
     (pods ?? []).map(async (pod) =>
       following.includes(pod) ? inspect(install, pod, reports.get(pod), digests) : withoutFollower(install, pod),
@@ -44,11 +46,12 @@ function withoutFollower({ namespace }: Install, { name, ready, restarts }: Pod)
 async function awaitCurrent(
   install: Install,
   pods: readonly Pod[],
+  leader: Pod | undefined,
 ): Promise<{ readonly reports: ReadonlyMap<Pod, FollowerReport | undefined>; readonly digests: ReadonlySet<string> }> {
   const [reports, digests] = [new Map<Pod, FollowerReport | undefined>(), new Set<string>()];
   for (let poll = 0, behind = pods; poll < POLLS && behind.length > 0; poll++) {
     if (poll > 0) await delay(POLL_MS);
-    const index = await install.publishedIndex();
+    const index = await publicationOf(install, leader);
     if (index !== undefined) digests.add(index.digest);
     const ask = async (pod: Pod): Promise<unknown> =>
       reports.set(pod, parseFollowerReport((await askPod(install, pod, '/occurrence')) ?? ''));
@@ -70,18 +73,20 @@ async function inspect(
   digests: ReadonlySet<string>,
 ): Promise<Inspected> {
   const { name, ready, restarts } = pod;
-  const checks = await readyChecks(install, pod);
+  const { checks, facts } = (await healthOf<FollowerFacts>(install, pod)) ?? {};
   const isCurrent = runsOneOf(report, digests);
-  // The note is the output in use, and then the problem if there is one.
-  const reported = /; (.+)/.exec(checks?.get('configuration')?.note ?? '')?.[1] ?? report?.problem;
+  const isOldAndStale =
+    checks !== undefined && facts === undefined && (await gaugesOf(install, pod))('rendergate_proxy_stale');
+  const reported = (isOldAndStale ? checks.get('configuration')?.note : facts?.problem) ?? report?.problem;
   const cause = reported ?? (isCurrent === false ? 'it has not loaded the published configuration' : undefined);
   const state = cause !== undefined ? 'stale' : isCurrent ? 'current' : 'unknown';
   if (ready && state === 'unknown' && install.gaps.size === 0) install.gaps.add(`Pod ${name} sent no valid report`);
   const proxy = { name, ready, restarts, haproxyVersion: report?.version, state } as const;
   if (!ready) return { proxy, problem: notReady(install, pod, checks) };
   // A new Pod may not start either, so deleting this one is no fix.
-  const fix = cause?.includes(' is forbidden: ')
-    ? "apply the install again to restore the proxies' RBAC rules"
-    : `remove the cause, and the proxy catches up; see kubectl -n ${install.namespace} logs ${name} -c follow`;
+  const fix =
+    facts?.isForbidden === true
+      ? "apply the install again to restore the proxies' RBAC rules"
+      : `remove the cause, and the proxy catches up; see kubectl -n ${install.namespace} logs ${name} -c follow`;
   return { proxy, problem: cause === undefined ? undefined : { subject: `Pod ${name}`, type: 'stale', cause, fix } };
 }

@@ -1,7 +1,7 @@
 // The JSON of `rendergate status` (docs/guides/status.md).
 import type { ConfigRevision } from '../../app/iterations/config-revision.js';
-import type { Denial } from '../../cluster/status/denial-event.js';
-import type { RouteState } from '../routes/route-row.js';
+import type { RecordedDenial } from '../../cluster/status/denial-event.js';
+import type { RouteState } from '../../render/protocol/route-report.js';
 
 export interface Problem {
   /** Such as "Ingress shop/web" or "Pod rendergate-haproxy-7d9f". */
@@ -38,14 +38,17 @@ export interface CertificateStatus {
 }
 
 export interface StatusReport {
+  /** Of the install. */
   readonly namespace: string;
+  /** The only namespace that the report is about. It has no servers and proxies then. */
+  readonly scope?: string;
   readonly configuration: { readonly source: string | undefined; readonly published: string | undefined };
   readonly servers: readonly ServerStatus[];
   readonly proxies: readonly ProxyStatus[];
   readonly routes: Readonly<Partial<Record<RouteState, number>>>;
   readonly expiringCertificates: readonly CertificateStatus[];
   /** The newest first. */
-  readonly denials: readonly (Denial & { readonly time: string; readonly count: number })[];
+  readonly denials: readonly RecordedDenial[];
   readonly problems: readonly Problem[];
   /** What could not be seen. */
   readonly gaps: readonly string[];

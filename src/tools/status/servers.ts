@@ -1,8 +1,9 @@
-import { type ConfigRevision, parseRevisionNote, REVISION_CHECK } from '../../app/iterations/config-revision.js';
+import type { ConfigRevision } from '../../app/iterations/config-revision.js';
+import type { ServerFacts } from '../../app/pod-facts.js';
 import { NAME } from '../../install/manifest.js';
 import { groupBy } from '../../util/group-by.js';
 import type { Install } from '../live/install.js';
-import { askPod, listPods, notReady, type Pod, readyChecks } from './pods.js';
+import { gaugesOf, healthOf, listPods, notReady, type Pod } from './pods.js';
 import type { Findings, Problem, ServerStatus } from './report.js';
 
 interface Condition {
@@ -40,7 +41,9 @@ const CONDITIONS: readonly Condition[] = [
   { type: 'check failing', check: 'checker', fix: 'see the logs of the server and of its checker container' },
 ];
 
-export async function serverFindings(install: Install): Promise<Findings<ServerStatus>> {
+export async function serverFindings(
+  install: Install,
+): Promise<Findings<ServerStatus> & { readonly leader: Pod | undefined }> {
   const [pods, leader] = await Promise.all([listPods(install, 'server'), leaderOf(install)]);
   const inspected = await Promise.all((pods ?? []).map((pod) => inspect(install, pod, leader)));
   const problems = merged(inspected.flatMap((one) => one.problems));
@@ -49,7 +52,14 @@ export async function serverFindings(install: Install): Promise<Findings<ServerS
     problems.push({ subject, type: 'no server', cause: 'changes are neither reviewed nor published', fix: list });
   else if (pods !== undefined && leader !== undefined && !pods.some(({ name }) => isHolder(name, leader)))
     problems.push({ subject, type: 'no leader', cause: 'changes are not published', fix: "see the servers' logs" });
-  return { items: inspected.map(({ server }) => server), problems };
+  const items = inspected.map(({ server }) => server);
+  return { items, problems, leader: pods?.find(({ name }) => isHolder(name, leader ?? '')) };
+}
+
+/** The leader knows it. Otherwise it is in a Secret, which few users may read. */
+export async function publicationOf(install: Install, leader: Pod | undefined): Promise<ServerFacts['published']> {
+  const health = leader && (await healthOf<ServerFacts>(install, leader));
+  return health?.facts?.published ?? install.publishedIndex();
 }
 
 /** The holder of the Lease, which is empty if there is none. */
@@ -71,16 +81,22 @@ async function inspect(
   leader = '',
 ): Promise<{ readonly server: ServerStatus; readonly problems: readonly Problem[] }> {
   const { name, ready, restarts } = pod;
-  const [checks, metrics] = await Promise.all([readyChecks(install, pod), askPod(install, pod, '/metrics')]);
+  const [health, isSet] = await Promise.all([healthOf<ServerFacts>(install, pod), gaugesOf(install, pod)]);
+  const { checks, facts } = health ?? {};
+  const subject = `Pod ${name}`;
   const holding = CONDITIONS.flatMap(({ type, check = '', gauge, cause = checks?.get(check)?.note, fix }) => {
-    const holds = gauge === undefined ? cause !== undefined : metrics?.includes(`\n${gauge} 1\n`) === true;
-    return holds ? { subject: `Pod ${name}`, type, cause: cause ?? 'see its log', fix } : [];
+    const holds = gauge === undefined ? cause !== undefined : isSet(gauge);
+    return holds ? { subject, type, cause: cause ?? 'see its log', fix } : [];
   });
-  const newest = parseRevisionNote(checks?.get(REVISION_CHECK)?.note);
+  if (facts?.reportProblem !== undefined) {
+    const fix = 'apply the CRDs and RBAC rules of this version, and check the quota of that namespace';
+    holding.push({ subject, type: 'not reporting', cause: facts.reportProblem, fix });
+  }
+  const newest = facts?.newest;
   const isRefused = holding.some(({ type }) => type === 'configuration refused');
   if (ready && newest?.state === 'pending' && !isRefused) holding.push(pendingProblem(name, newest));
   const inUse = checks?.get('render-config');
-  const configuration = inUse && (inUse.passes ? (inUse.note?.split(' is in use;')[0] ?? 'in use') : 'none');
+  const configuration = inUse && (inUse.passes ? ((facts ? facts.configuration : inUse.note) ?? 'in use') : 'none');
   const isFailing = [...(checks?.values() ?? [])].some(({ passes }) => !passes);
   return {
     server: { name, ready, restarts, leader: isHolder(name, leader), configuration, newest },

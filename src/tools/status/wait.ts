@@ -1,11 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ConfigRevision } from '../../app/iterations/config-revision.js';
-import { apiClient } from '../../app/startup/open-cluster.js';
+import { apiClient } from '../../app/startup/kube-options.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { UsageError } from '../../util/usage-error.js';
-import type { KubeOptions } from '../cluster-copy.js';
-import { findInstall, Install } from '../live/install.js';
-import { NO_INSTALL } from '../live/view.js';
+import type { KubeOptions } from '../../app/startup/kube-options.js';
+import { findInstall, Install, NO_INSTALL } from '../live/install.js';
 import { attentionLines } from './format.js';
 import { proxyFindings } from './proxies.js';
 import type { Problem, ServerStatus } from './report.js';
@@ -42,9 +41,9 @@ async function awaitServed(client: ApiClient, { installNamespace, timeout }: Wai
   if (namespace === undefined) throw new UsageError(NO_INSTALL);
   const deadline = performance.now() + timeout * 1000;
   for (;;) {
-    const progress = await progressOf(new Install(client, namespace));
-    const isForbidden = progress.gaps.some((gap) => gap.includes(' is forbidden: '));
-    if (progress.isFinal || isForbidden || performance.now() > deadline) return progress;
+    const install = new Install(client, namespace);
+    const progress = await progressOf(install);
+    if (progress.isFinal || install.isForbidden || performance.now() > deadline) return progress;
     await delay(POLL_MS);
   }
 }
@@ -59,7 +58,7 @@ async function progressOf(install: Install): Promise<Progress> {
     const isRefused = behind.length === 0 && active.some(({ newest }) => newest?.state === 'refused');
     return { problems: behind.length > 0 ? behind : blocking, gaps: [...install.gaps], isFinal: isRefused };
   }
-  const proxies = await proxyFindings(install);
+  const proxies = await proxyFindings(install, servers.leader);
   const isServing = proxies.items.some(({ ready }) => ready);
   const problems = proxies.problems.filter(({ type }) => !isServing || type !== 'not ready');
   return { problems, gaps: [...install.gaps], isFinal: problems.length + install.gaps.size === 0 };

@@ -4,11 +4,11 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { PROJECT_ROOT } from '../../support/project.js';
 
-/** Release 0.2.0. */
-export const LATEST_RELEASE = '2b0ffa6f';
+/** Release 0.3.0. */
+export const LATEST_RELEASE = 'f4339e16';
 
 /** The releases that upgrades are tested from, one for each version of the stored formats. */
-export const RELEASES = ['b392e9e', 'b192184', LATEST_RELEASE] as const;
+export const RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', LATEST_RELEASE] as const;
 
 /** The built program, in any checkout. */
 export const PROGRAM = 'dist/bin/rendergate.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { readEndpoints } from '../../../src/tools/explain/endpoints.js';
+import { readEndpoints } from '../../../src/render/traffic/endpoints.js';
 import { predict } from '../../../src/tools/explain/outcomes.js';
 import { parseRequest } from '../../../src/tools/explain/parse-request.js';
 import { printableJson } from '../../../src/tools/explain/report.js';

@@ -11,6 +11,7 @@ import { stored } from '../../deploy/gateway-support.js';
 import { cutOccurrence } from '../../support/encode-occurrence.js';
 import { listen } from '../../support/listen.js';
 import { makeScratch } from '../../support/scratch.js';
+import { writtenReports } from './reported-view.js';
 
 interface StoredObject {
   kind: string;
@@ -37,6 +38,9 @@ export class FakeInstall {
   methods = new Set();
   kubeconfig = join(makeScratch().path, 'kubeconfig');
   digest = '';
+  /** False for a server of release 0.3. */
+  hasReports = true;
+  reports: StoredObject[] = [];
   #quarantine: unknown;
 
   static async start(): Promise<FakeInstall> {
@@ -66,6 +70,7 @@ export class FakeInstall {
     await engine.start();
     for (const objects of states) await engine.store(objects.map(stored));
     this.objects = [...engine.cluster.objects()].map(({ text = '' }) => JSON.parse(text));
+    this.reports = this.hasReports ? await writtenReports(engine) : [];
     const files = await engine.host.request('acceptedFiles', null).finally(() => engine.close());
     const { index, parts } = await cutOccurrence(files, 'occurrence-1');
     this.digest = index.digest;
@@ -75,28 +80,32 @@ export class FakeInstall {
     this.answers.set('/api/v1/namespaces/edge/secrets/rendergate-quarantine', recordOf(this.#quarantine));
   }
 
-  #answer({ method, url = '' }: IncomingMessage, response: ServerResponse): void {
+  #answer({ method, url = '', headers }: IncomingMessage, response: ServerResponse): void {
     this.methods.add(method);
     const path = decodeURIComponent(url.replace(/\?.*/, ''));
     const component = /component%3D(\w+)/.exec(url)?.[1];
-    const answer = this.answers.get(component === undefined ? path : `${path}?${component}`) ?? this.#stored(url);
+    const answer =
+      this.answers.get(component === undefined ? path : `${path}?${component}`) ?? this.#stored(url, headers.accept);
     const code = this.forbids(path) ? 403 : answer === undefined ? 404 : 200;
     const body = code === 200 ? answer : { kind: 'Status', code, message: code === 403 ? 'forbidden' : 'not found' };
     response.writeHead(code).end(typeof body === 'string' ? body : JSON.stringify(body));
   }
 
-  #stored(url: string): object | undefined {
+  #stored(url: string, accept = ''): object | undefined {
     const { pathname, searchParams } = new URL(url, 'http://127.0.0.1');
     const [isResource, namespace, resource, name] = LIST.exec(pathname) ?? [];
     if (isResource === undefined) return undefined;
-    const kind = SHIPPED.watchedResources.find((watch) => watch.resource === resource)?.kind;
+    const isReport = resource === 'routereports';
+    if (isReport && !this.hasReports) return undefined;
+    const kind = isReport ? 'RouteReport' : SHIPPED.watchedResources.find((watch) => watch.resource === resource)?.kind;
     const label = searchParams.get('labelSelector')?.split(/[=,]/)[0];
-    const items = this.objects.filter(
+    const items = (isReport ? this.reports : this.objects).filter(
       ({ metadata, ...object }) =>
         object.kind === kind &&
         (namespace ?? metadata.namespace) === metadata.namespace &&
         (label === undefined || label in (metadata.labels ?? {})),
     );
-    return name === undefined ? { metadata: {}, items } : items.find(({ metadata }) => metadata.name === name);
+    const listed = accept.includes('PartialObjectMetadata') ? items.map(({ metadata }) => ({ metadata })) : items;
+    return name === undefined ? { metadata: {}, items: listed } : items.find(({ metadata }) => metadata.name === name);
   }
 }

@@ -1,6 +1,7 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
@@ -12,6 +13,7 @@ import { ingress, ingressClass, rule, service, tlsSecret } from '../../support/o
 import { CLI } from '../../support/project.js';
 import { makeScratch } from '../../support/scratch.js';
 import { FakeInstall, WEBHOOKS } from './fake-install.js';
+import { textOf } from './reported-view.js';
 
 const pair = await issue('shop', ['web.test']);
 const site = (name, to = 'web', annotations = {}, namespace = 'shop') =>
@@ -133,19 +135,75 @@ describe('with an install', () => {
     replace('blog', site('blog', 'web', { 'allow-source-range': '10.0.0.0/8' }, 'blog'));
     replace('web', web({ 'allow-source-range': '10.1.0.0/16' }));
     replace('lost', site('new'));
-    expect(statesIn(await routes('-A')).sort()).toEqual([
+    const result = await routes('-A');
+    expect(statesIn(result).sort()).toEqual([
       ...['api serving', 'blog pending', 'lost stale', 'new pending', 'stray rejected'],
       ...['web pending', 'web pending', 'younger shadowed'],
     ]);
+    expect(result.stdout).not.toContain('10.');
     expect((await run('explain', '--url', 'http://blog.test/')).stdout).toMatch(/pending +the install has not/);
   });
 
-  it('shows the published endpoints', async () => {
+  it('shows the same as a render of the objects, and takes values and endpoints from the cluster', async () => {
     await install.publish([OBJECTS]);
+    const input = OBJECTS.map((object) => JSON.stringify(object)).join('\n---\n');
+    const rendered = JSON.parse((await rendergate(['routes', '--resources', '-', '-o', 'json'], { input })).stdout);
+    expect(JSON.parse((await routes('-A')).stdout)).toEqual({ ...rendered, source: 'reports' });
+    expect(JSON.stringify(rendered)).toMatch(/10\.0\.0\.0\/8/);
+    expect(install.reports.map(textOf).join()).not.toMatch(/10\.0\.0\.0|127\.0\.0\.1|BEGIN|LS0tLS1/);
+    const refused = await run('explain', '--url', 'https://web.test/', '--source', '192.0.2.1');
+    expect(refused).toMatchObject({ code: 1, stdout: expect.stringContaining('not in the allow list') });
+
     install.objects = install.objects.filter(({ kind }) => kind !== 'EndpointSlice');
-    expect(JSON.parse((await routes('-n', 'blog')).stdout).routes).toMatchObject([
-      { backends: [{ endpoints: ['127.0.0.1:8002'] }] },
-    ]);
+    expect(statesIn(await routes('-n', 'blog'))).toEqual(['blog no-endpoints']);
+  });
+
+  it('shows a tenant its routes on a shared host, and nothing of the other tenant', async () => {
+    const paths = [
+      ['Prefix', '/news', 'web'],
+      ['Prefix', '/', 'web'],
+    ];
+    const owner = web();
+    owner.metadata.creationTimestamp = '2001-01-01T00:00:00Z';
+    await install.publish([[...OBJECTS, owner, ingress('blog', 'guest', { rules: [rule('web.test', ...paths)] })]]);
+    const all = JSON.parse((await routes('-n', 'blog', '--host', 'web.test')).stdout).routes;
+    expect(all).toMatchObject([{ cause: expect.stringContaining('Ingress shop/web') }, { tls: 'shop/tls' }]);
+
+    install.forbids = (path) => !path.includes('/namespaces/blog/') || path.includes('secrets');
+    expect(await run('routes', '-n', 'blog', '--host', 'web.test')).toMatchObject({
+      stdout: expect.stringMatching(/\(other namespace\) .* shadowed\n.*\/news .* serving\n$/),
+      stderr: '',
+    });
+    const own = install.reports.filter(({ metadata }) => metadata.namespace === 'blog');
+    expect(own.map(textOf).join()).not.toContain('shop');
+    const explained = await run('explain', '--url', 'https://web.test/news', '-n', 'blog');
+    expect(explained.stdout).toMatch(/^This answer is unverified[^]*rule of another[^]*forwarded to Service blog\/web/);
+    const unknown = await run('explain', '--url', 'https://lost.test/', '-n', 'blog');
+    expect(unknown).toMatchObject({ code: 2, stdout: expect.not.stringMatching(/handshake|404/) });
+  });
+
+  it('loses only the routes of a damaged report', async () => {
+    await install.publish([OBJECTS]);
+    install.reports.find(({ metadata }) => metadata.namespace === 'shop').report.routes = 'AAAA';
+    const { routes: rows, gaps } = JSON.parse((await routes('-A')).stdout);
+    expect(gaps).toEqual([expect.stringContaining('shop/edge.0 is damaged')]);
+    expect(rows.filter(({ state }) => state !== 'pending')).toMatchObject([{ object: { name: 'blog' } }]);
+  });
+
+  it('prints the rows that change', async () => {
+    await install.publish([OBJECTS]);
+    const child = spawn(process.execPath, [CLI, 'routes', '-w', '-n', 'blog', '--kubeconfig', install.kubeconfig]);
+    try {
+      const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+      const next = async () => (await lines.next()).value;
+      expect([await next(), await next()]).toEqual([expect.stringMatching(/^HOST/), expect.stringMatching(/serving$/)]);
+      replace('blog');
+      expect(await next()).toMatch(/^blog.test .* stale$/);
+      install.reports = [...install.reports.filter(({ metadata }) => metadata.namespace !== 'blog')];
+      expect(await next()).toMatch(/^blog.test .* removed$/);
+    } finally {
+      child.kill();
+    }
   });
 
   it("uses the install's settings, and lists a TCP service whose Service is missing", async () => {
@@ -159,24 +217,30 @@ describe('with an install', () => {
     ]);
   });
 
-  it('marks every state if the published output comes from other settings', async () => {
-    const object = configWith({ extraContext: { jsonAccessLog: true } });
-    await install.publish([OBJECTS], parseConfigSource({ kind: 'object', object }));
+  it('marks every state of an install without reports', async () => {
+    install.hasReports = false;
+    await install.publish([OBJECTS]);
     const result = await run('routes', '-n', 'blog');
-    expect(result.stdout).toContain('(unverified)');
-    expect(result.stderr).toContain('the published output differs');
+    expect(result.stdout).toContain('serving (unverified)');
+    expect(result.stderr).toContain('no route reports');
   });
 
-  it("shows a tenant the own namespace, and says what the tenant's permissions hide", async () => {
+  it.each([
+    ['edit', /ingressclasses|gateway/],
+    ['view', /ingressclasses|gateway|secrets/],
+  ])('without reports, takes nothing as missing that the role %s hides', async (_, hidden) => {
+    install.hasReports = false;
     await install.publish([OBJECTS]);
-    install.forbids = (path) => !/namespaces\/blog\/|ingressclasses|\/v1$/.test(path);
-    const result = await run('routes', '-n', 'blog', '--install-namespace', 'edge');
-    expect(cells(result.stdout)[1]).toBe('blog.test|/|ingress/blog|web:80|1|-|-|serving (unverified)');
-    expect(result.stderr).toMatch(/cannot read the published output.*forbidden/);
+    install.forbids = (path) => !/\/v1$/.test(path) && (!path.includes('/namespaces/shop/') || hidden.test(path));
+    const result = await run('routes', '--host', 'web.test');
+    expect(cells(result.stdout)[1]).toBe('web.test|/|ingress/web|web:80|1|shop/tls|allow list|serving (unverified)');
     expect(result.stderr).toMatch(/no permission to list all .*ingresses/);
+    const { stdout } = await run('explain', '--url', 'https://web.test/');
+    expect(stdout).toMatch(/^This answer is unverified[^]*forwarded to Service shop\/web:80/);
   });
 
   it('reads no stored templates from a namespace that it would have to guess', async () => {
+    install.hasReports = false;
     await install.publish([OBJECTS]);
     const paths = [];
     install.forbids = (path) => paths.push(path) && path === WEBHOOKS;
@@ -189,6 +253,7 @@ describe('with an install', () => {
   });
 
   it('marks every answer if the cluster has no webhook', async () => {
+    install.hasReports = false;
     await install.publish([OBJECTS]);
     install.answers.set(WEBHOOKS, { items: [] });
     expect((await run('routes', '-n', 'blog')).stdout).toContain('serving (unverified)');
@@ -211,5 +276,7 @@ describe('with an install', () => {
     const env = { KUBECONFIG: install.kubeconfig };
     const result = await promisify(execFile)(process.execPath, [plugin, 'routes', '-n', 'blog', '-ojson'], { env });
     expect(statesIn(result)).toEqual(['blog serving']);
+    const help = await promisify(execFile)(process.execPath, [plugin, 'routes', '--help']);
+    expect(help.stdout).toMatch(/^Usage: kubectl rendergate routes[^]* {2}kubectl rendergate routes --kube -A/);
   });
 });

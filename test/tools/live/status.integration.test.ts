@@ -31,6 +31,7 @@ beforeEach(async () => {
   install.answers.set(`${OWN}/pods?haproxy`, { items: [pod('proxy')] });
   install.answers.set(LEASE, { spec: { holderIdentity: 'server-b_1234abcd' } });
   says('proxy', 'readyz', '[+]configuration ok: occurrence-1 (0123)\n');
+  says('proxy', 'metrics', '\nrendergate_proxy_stale 0\n');
   for (const name of ['server-a', 'server-b']) {
     says(name, 'readyz', '[+]render-config ok: generation 3\n[+]sources ok\n');
     says(name, 'metrics', '\nrendergate_config_rejected 0\n');
@@ -44,7 +45,7 @@ it('exits with 0 for a healthy install, whatever was denied', async () => {
   install.answers.set('/apis/events.k8s.io/v1/namespaces/edge/events', { items });
   const { code, stdout } = await status();
   expect(stdout.split('\n').map((line) => line.replace(/ +/g, ' '))).toEqual([
-    ...['Namespace: edge', 'Configuration: shipped', 'Published: occurrence-1', 'Routes: 1 serving', ''],
+    ...['Namespace: edge', 'Configuration: mounted files', 'Published: occurrence-1', 'Routes: 1 serving', ''],
     ...['SERVER READY RESTARTS ROLE CONFIGURATION', 'server-a yes 0 follower generation 3'],
     ...['server-b yes 0 leader generation 3', '', 'PROXY READY RESTARTS HAPROXY STATE', 'proxy yes 0 3.4.1 current'],
     ...['', 'Recent denials:', ` 2026-01-02T03:04:05Z ${denial.user}: CREATE Ingress shop/bad (2 times)`, ' a: ?[2Jb'],
@@ -62,8 +63,9 @@ it('exits with 2 if it may not ask the Pods', async () => {
 });
 
 it('blames no route for a Service that it may not read', async () => {
+  install.hasReports = false;
   install.forbids = (path) => path.endsWith('/services');
-  expect(await report()).toMatchObject({ problems: [], gaps: ['no permission to list all services'] });
+  expect(await report()).toMatchObject({ problems: [], gaps: [expect.stringContaining('to list all services')] });
 });
 
 it('names a Pod that cannot start, a missing leader, and a condition of all servers once', async () => {
@@ -90,24 +92,25 @@ it('names a proxy that stays behind the published output', async () => {
   });
 });
 
-it('names the objects whose changes stay unpublished', async () => {
-  const added = ingress('shop', 'new', { rules: [rule('new.test', ['Prefix', '/', 'web'])] });
-  install.objects = [...install.objects.filter(({ kind }) => kind !== 'Ingress'), added];
-  const { code, stdout } = await status();
-  expect(stdout).toMatch(/Ingress shop\/web: stale\n.*\n.*leader's log.*\n +Ingress shop\/new: pending\n/);
-  expect(code).toBe(1);
+it('names an object whose change stays unpublished, and not one that has just changed', async () => {
+  const added = (name, time) => ingress('shop', name, spec, {}, { managedFields: [{ time: time.toISOString() }] });
+  install.objects = [...install.objects, added('stuck', new Date(Date.now() - 60_000)), added('new', new Date())];
+  expect(await report()).toMatchObject({
+    routes: { pending: 2, serving: 1 },
+    problems: [{ subject: 'Ingress shop/stuck', type: 'pending' }],
+  });
 });
 
-it('accepts a change that is published while it waits', async () => {
-  const before = install.objects;
-  install.objects = before.filter(({ kind }) => kind !== 'Ingress');
-  let readings = 0;
-  install.forbids = (path) => {
-    if (path.endsWith('-accepted-config') && ++readings === 2) install.objects = before;
-    return false;
-  };
-  expect(await report()).toMatchObject({ routes: { serving: 1 }, problems: [], gaps: [] });
-  expect(readings).toBe(2);
+it('needs no Secret, because the leader says what it has published', async () => {
+  const facts = { published: { occurrence: 'occurrence-1', digest: install.digest }, reportProblem: 'over quota' };
+  says('server-b', 'readyz', JSON.stringify({ checks: [], facts }));
+  install.forbids = (path) => path.includes('/secrets');
+  expect(await report()).toMatchObject({
+    configuration: { published: 'occurrence-1' },
+    proxies: [{ state: 'current' }],
+    problems: [{ subject: 'Pod server-b', type: 'not reporting', cause: 'over quota' }],
+    gaps: [],
+  });
 });
 
 it("shows a namespace's problem among the many of another", async () => {

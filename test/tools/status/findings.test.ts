@@ -28,10 +28,11 @@ it('does not call a follower dead that the API server cannot reach', async () =>
 });
 
 it.each([
-  ['7 served', []],
-  ['7 pending', [{ type: 'configuration pending', cause: expect.stringContaining('not served yet') }]],
-  ['unknown pending', [{ type: 'configuration pending', fix: expect.stringContaining('RBAC') }]],
-])('reports the revision "%s" of a server', async (note, problems) => {
-  const install = installWith(async () => `[+]config-revision ok: configmaps/rendergate-config ${note}\n`);
+  ['7', 'served', []],
+  ['7', 'pending', [{ type: 'configuration pending', cause: expect.stringContaining('not served yet') }]],
+  ['unknown', 'pending', [{ type: 'configuration pending', fix: expect.stringContaining('RBAC') }]],
+])('reports the revision %s of a server as %s', async (revision, state, problems) => {
+  const facts = { newest: { source: 'configmaps/rendergate-config', revision, state } };
+  const install = installWith(async () => JSON.stringify({ checks: [], facts }));
   expect((await serverFindings(install)).problems).toMatchObject(problems);
 });

@@ -1,0 +1,57 @@
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { packageVersion } from '../../src/util/package-root.js';
+import { ingress, ingressClass, rule } from '../support/objects.js';
+import { CLI } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
+import { FakeInstall } from '../tools/live/fake-install.js';
+import { rendergate } from './run-cli.js';
+
+const install = await FakeInstall.start();
+await install.publish([[ingressClass, ingress('shop', 'web', { rules: [rule('web.test', ['Prefix', '/', 'web'])] })]]);
+const flags = ['--kubeconfig', install.kubeconfig];
+
+it('prints the versions of the command and of the leader', async () => {
+  const { stdout } = await rendergate(['version', '--request-timeout', '5s', ...flags]);
+  expect(stdout).toBe(`Client version: ${packageVersion()}\nServer version: 9.9.9\n`);
+});
+
+it('reads the file of a Ready proxy with kubectl, as the same user', async () => {
+  const { path } = makeScratch();
+  writeFileSync(join(path, 'kubectl'), '#!/bin/sh\necho "$@"\nexit 3\n', { mode: 0o755 });
+  const ready = { metadata: { name: 'ready' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+  install.answers.set('/api/v1/namespaces/edge/pods?haproxy', { items: [{ metadata: { name: 'starting' } }, ready] });
+  expect(await rendergate(['proxy-config', '--as', 'ops', ...flags], { env: { PATH: path } })).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(
+      /^exec --namespace=edge .* --as=ops pod\/ready -c haproxy -- cat \S+\/haproxy.cfg\n$/,
+    ),
+  });
+  expect(await rendergate(['proxy-config', '--file', '../secret', ...flags])).toMatchObject({ code: 2 });
+});
+
+it.each([
+  ['rou', 'routes'],
+  ['routes --all', '--all-namespaces'],
+  ['routes -o y', 'yaml'],
+])('completes "%s" in Bash', (words, expected) => {
+  const script = `rendergate() { "${process.execPath}" "${CLI}" "$@"; }; eval "$(rendergate completion bash)"
+    COMP_WORDS=(rendergate ${words}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _rendergate; echo "\${COMPREPLY[@]}"`;
+  expect(execFileSync('bash', ['-c', script], { encoding: 'utf8' })).toBe(`${expected}\n`);
+});
+
+it('groups the commands by who uses them', async () => {
+  expect((await rendergate(['--help'])).stdout).toMatch(
+    /For application developers:\n +routes[^]*For operators:\n +status/,
+  );
+});
+
+it('does not suggest the frozen configuration for a newer release', async () => {
+  const file = join(makeScratch().path, 'rendergate.yaml');
+  writeFileSync(file, 'apiVersion: rendergate.dev/v1alpha1\nkind: RenderConfig\nspec: { extends: shipped-0.3 }\n');
+  const { stderr } = await rendergate(['config', '--config', file]);
+  expect(stderr).toContain('use "shipped" for the current release');
+  expect(stderr).not.toContain('shipped-0.1');
+});
