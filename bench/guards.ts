@@ -28,8 +28,6 @@ export const GUARDS: Readonly<Record<string, number>> = {
   'start-3000': 2.3,
   'object-to-output-3000-unchecked': 35,
   'tracing-throughput': 0.88,
-  'routes-10000-s': 8.5,
-  'routes-10000-ingresses-s': 20,
 };
 
 /** The guard becomes the row's bound, and its own bound becomes the target. */

@@ -41,6 +41,8 @@ const TRAEFIK_ROWS = [
   'traefik-reloads',
 ];
 
+const REPORT_ROWS = ['reports-memory', 'reports-change-latency'];
+
 const LOAD_ROWS = [
   ...['checker', 'render'].flatMap((workload) =>
     ['goodput-2x', 'quiet-2x', 'goodput-5x', 'quiet-5x', 'not-retried', 'quiet-failed'].map(
@@ -217,8 +219,19 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: async () => (await import('./external-auth-rows.js')).externalAuthRows(EXTERNAL_AUTH_ROWS),
   },
   'route-list': {
-    rows: ['routes-10000-s', 'routes-10000-ingresses-s'],
+    rows: [
+      'routes-10000-s',
+      'routes-10000-ingresses-s',
+      'routes-to-0.3',
+      'status-to-0.3',
+      'routes-namespace-10000-to-300',
+    ],
     run: async () => (await import('./route-list-rows.js')).routeListRows(),
+  },
+  'route-reports': {
+    rows: REPORT_ROWS,
+    isolated: true,
+    run: async () => (await import('./route-report-rows.js')).routeReportRows(REPORT_ROWS),
   },
   repository: {
     rows: ['repository-2000-s', 'repository-2000-to-200'],

@@ -1,0 +1,78 @@
+import { readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { routeReportDefinition } from '../src/install/route-reports.js';
+import { findAssets, HOW_TO_GET } from '../test/e2e/setup/assets.js';
+import { until } from '../test/support/until.js';
+import { cluster, ingress, placeOf, withoutClusterIp } from './data.js';
+import { median } from './statistics.js';
+import { atMost, type Row, skipped } from './table.js';
+import { type ApiServer, withApiServer } from './tls/live-cluster.js';
+import { serve } from './tls/server.js';
+
+const INGRESSES = 1_000;
+const PAIRS = 3;
+const CHANGES = 25;
+/** Longer than a change takes, and no divisor of the time for which reports wait. */
+const PAUSE_MS = 170;
+
+interface Cost {
+  readonly mib: number;
+  readonly latencies: readonly number[];
+}
+
+/** What route reports cost the leader. Servers with and without them take turns on one real API server. */
+export async function routeReportRows(names: readonly string[]): Promise<readonly Row[]> {
+  const assets = findAssets();
+  if (assets === undefined) return names.map((name) => skipped(name, `there is no control plane: ${HOW_TO_GET}`));
+  return withApiServer(assets, async (api) => {
+    api.plane.mustKubectl(['create', '-f', '-'], JSON.stringify(routeReportDefinition()));
+    api.plane.mustKubectl(['create', 'namespace', 'rendergate-published']);
+    await api.store.create(cluster(INGRESSES).map(withoutClusterIp));
+    const [without, reporting]: [Cost[], Cost[]] = [[], []];
+    for (let pair = 0; pair < PAIRS; pair++) {
+      without.push(await costOf(api, false, 2 * pair + 1));
+      reporting.push(await costOf(api, true, 2 * pair + 2));
+    }
+    const row = (name: string, unit: string, of: (cost: Cost) => readonly number[]): Row => {
+      const [before, after] = [median(without.flatMap(of)), median(reporting.flatMap(of))];
+      return atMost(
+        name,
+        after / before,
+        1.05,
+        'x',
+        `${after.toFixed(1)} and ${before.toFixed(1)} ${unit}, at ${INGRESSES} Ingresses`,
+      );
+    };
+    return [
+      row('reports-memory', 'MiB', ({ mib }) => [mib]),
+      row('reports-change-latency', 'ms', ({ latencies }) => latencies),
+    ];
+  });
+}
+
+/** Resident memory after the changes, and the time from each write to its publication. */
+async function costOf({ plane, store }: ApiServer, hasReports: boolean, version: number): Promise<Cost> {
+  plane.mustKubectl(['delete', 'routereports', '-n', 'rendergate-published', '--all']);
+  const flags = hasReports ? ['--route-reports', 'view'] : [];
+  const server = await serve({ args: ['--kubeconfig', plane.kubeconfig, ...flags] });
+  try {
+    const hasSummary = (): boolean =>
+      plane.kubectl(['get', 'routereports', '-n', 'rendergate-published']).text.includes('summary');
+    await delay(4_000);
+    await until(() => !hasReports || hasSummary(), 120_000, 'the reports');
+    const latencies: number[] = [];
+    for (let change = 0; change < CHANGES; change++) {
+      const [from, started] = [server.log.lines.length, performance.now()];
+      await store.put(ingress(placeOf(change * 37), version));
+      await server.log.wait(({ msg }) => msg === 'published', from);
+      latencies.push(performance.now() - started);
+      await delay(PAUSE_MS);
+    }
+    return {
+      latencies,
+      mib: Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${server.pid}/status`, 'utf8'))?.[1]) / 1024,
+    };
+  } finally {
+    server.kill();
+  }
+}
