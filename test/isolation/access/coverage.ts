@@ -48,7 +48,9 @@ export class Coverage {
     const unused = [...ROWS.values()].filter(
       ({ name, appliesToRoutes, isNginxOnly }) => appliesToRoutes && !isNginxOnly && !this.#onHttpRoutes.has(name),
     );
-    return [...missingPairs(this.#served.values()), ...unused.map(({ name }) => `${name} on an HTTPRoute`)];
+    // Passthrough takes the host's TLS connections, and a sibling's access rule turns it off.
+    const pairs = missingPairs(this.#served.values()).filter((pair) => !pair.includes('ssl-passthrough'));
+    return [...pairs, ...unused.map(({ name }) => `${name} on an HTTPRoute`)];
   }
 
   toString(): string {

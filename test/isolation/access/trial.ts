@@ -75,7 +75,7 @@ export class Trial {
   readonly #newestPods = new Map<string, Observer>();
   readonly #connections = new Map<string, Held>();
   /** The newest connection for each port and certificate. The next one resumes its session, under any name. */
-  readonly #latest = new Map<string, Connection>();
+  readonly #latest = new Map<string, { readonly connection: Connection; readonly onlyName: string | undefined }>();
   readonly #probes = new Map<string, Probe>();
   readonly #fixtures: Fixtures;
 
@@ -223,18 +223,22 @@ export class Trial {
     // A TLS listener offers no ALPN.
     const isHttp2 = entry !== LISTENERS.tls && (this.seed + address + key.length) % 3 === 0;
     const isTls = entry !== 'http' && entry !== LISTENERS.http && entry !== LISTENERS.tcp;
+    // Ordinary clients resume a session only under its own name, so only those must get through.
+    const latest = this.#latest.get(identity);
+    const hasOneName = latest === undefined || latest.onlyName === servername;
+    const resumes = hasOneName || connection === 'held' ? latest?.connection : undefined;
     const opened = new Connection({
       address: network.proxy,
       port: typeof entry === 'string' ? PORTS[entry] : (this.ports.get(entry) ?? 0),
       from,
       isHttp2,
-      resumes: this.#latest.get(identity),
+      resumes,
       tls: isTls ? { servername, secureContext: this.around.secureContextOf(certificate) } : undefined,
     });
     const { finished: reloads } = this.around.reloads();
     const held = { connection: opened, isHttp2, applied: timeline.applied(), stored: timeline.stored, reloads };
     this.#connections.set(key, held);
-    this.#latest.set(identity, opened);
+    this.#latest.set(identity, { connection: opened, onlyName: hasOneName || !resumes ? servername : undefined });
     tally.add('connections');
     return held;
   }
