@@ -163,7 +163,7 @@ scenario('helm install with only the image set', (step) => {
     expect(await cluster.helm(test)).toContain('Succeeded');
   });
 
-  step('stops cleanly on uninstall and leaves only its namespace and the CRD', async (cluster) => {
+  step('stops cleanly on uninstall and leaves only its namespace and the CRDs', async (cluster) => {
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
     await cluster.kubectl(['delete', 'namespace', 'shop', TIMEOUT]);
     await cluster.kubectl(['wait', '--for=delete', 'pods', '--all', '-n', 'rendergate', TIMEOUT]);
@@ -175,6 +175,7 @@ scenario('helm install with only the image set', (step) => {
         'customresourcedefinition.apiextensions.k8s.io/gatewayclasses.gateway.networking.k8s.io',
         'customresourcedefinition.apiextensions.k8s.io/gateways.gateway.networking.k8s.io',
         'customresourcedefinition.apiextensions.k8s.io/renderconfigs.rendergate.dev',
+        'customresourcedefinition.apiextensions.k8s.io/routereports.rendergate.dev',
         'namespace/rendergate',
         'serviceaccount/default',
       ]);

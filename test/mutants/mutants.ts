@@ -95,8 +95,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'the last component that patches a status wins instead of the first',
     file: 'render/effects/effect-index.js',
-    find: 'return next[1].status;',
-    replace: 'return index.nextLowerPair(`${prefix}\\u{10ffff}`)?.[1].status;',
+    find: 'resultsOf(index, ref).find(',
+    replace: 'resultsOf(index, ref).findLast(',
     seed: 1012,
   },
   {
