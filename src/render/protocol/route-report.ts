@@ -70,6 +70,8 @@ export interface ReportedObject extends Omit<NamedObject, 'namespace'> {
   readonly generation?: number | undefined;
   readonly revision?: string | undefined;
   readonly routes: readonly ReportedRoute[];
+  /** Its routes and declarations are left out. */
+  readonly isTooLarge?: boolean | undefined;
   /** The end of its certificate, in milliseconds since 1970. */
   readonly expires?: number | undefined;
   readonly quarantine?: { readonly reason: string; readonly effect: string; readonly hosts: readonly string[] };

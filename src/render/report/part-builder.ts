@@ -18,6 +18,7 @@ import type { BackendServerIndex } from './backend-servers.js';
 import type { MarkedRoot } from './marked-root.js';
 import { isForeign, namesOthers, objectRoutes, type RouteFacts } from './object-routes.js';
 import type { OwnerIndex } from './owner-index.js';
+import { isTooLargeToReport } from './report-size.js';
 
 export interface PartInputs {
   readonly root: MarkedRoot;
@@ -58,7 +59,9 @@ export class PartBuilder {
   add(key: string): void {
     const { root, owners, isLocal } = this.inputs;
     const ref = refOf(key);
-    const declarations = owners.declarationsOf(key);
+    const owned = owners.declarationsOf(key);
+    const isTooLarge = !isLocal && isTooLargeToReport(root.state.traffic, owned);
+    const declarations = isTooLarge ? [] : owned;
     // A quarantined object is served from a revision that its readers cannot get.
     const served = root.quarantined.has(key) ? undefined : storedIn(root.state, ref);
     const withhold = isLocal ? String : withholder(served);
@@ -69,8 +72,9 @@ export class PartBuilder {
     }
     const facts = this.#factsOf(ref, declarations);
     for (const route of facts.declared) this.#addContext(route);
-    const about = this.#about(ref, facts, declarations);
+    const about = { ...this.#about(ref, facts, declarations), ...(isTooLarge && { isTooLarge }) };
     const objectFor = (visible?: string): report.ReportedObject => {
+      if (isTooLarge) return { ...about, routes: [] };
       const routes = objectRoutes(facts, visible).map((route) => JSON.stringify(mapValues(route, withhold)));
       return { ...about, routes: routes.sort().map((text) => JSON.parse(text) as report.ReportedRoute) };
     };

@@ -8,13 +8,28 @@ type Located = readonly [path: readonly string[], text: string];
 
 export function withholder(object: unknown): (value: string) => Withheld {
   let strings: readonly Located[] | undefined;
+  let places: Map<string, Withheld> | undefined;
   return (value) => {
     strings ??= [['metadata', 'annotations'], ['spec']].flatMap((path) => stringsIn(valuesAt(object, path)[0], path));
-    const [path, text] =
-      strings.find(([, one]) => one === value) ?? strings.find(([, one]) => one.includes(value)) ?? [];
-    const start = text?.indexOf(value) ?? 0;
-    return path === undefined ? null : [path, start, start + value.length];
+    places ??= placesOfItems(strings);
+    if (!places.has(value)) places.set(value, search(strings, value));
+    return places.get(value) ?? null;
   };
+}
+
+/** Most values are items of a list. A search for each of them would take quadratic time. */
+function placesOfItems(strings: readonly Located[]): Map<string, Withheld> {
+  const places = new Map<string, Withheld>();
+  for (const [path, text] of strings) {
+    for (const { 0: item, index } of text.matchAll(/[^\s,]+/g)) places.set(item, [path, index, index + item.length]);
+  }
+  return places;
+}
+
+function search(strings: readonly Located[], value: string): Withheld {
+  const [path, text] = strings.find(([, one]) => one === value) ?? strings.find(([, one]) => one.includes(value)) ?? [];
+  const start = text?.indexOf(value) ?? 0;
+  return path === undefined ? null : [path, start, start + value.length];
 }
 
 function stringsIn(value: unknown, path: readonly string[]): readonly Located[] {

@@ -17,6 +17,9 @@ import type { View, ViewPart } from './view.js';
 type Report = stored.ReportObject;
 type Of<Type> = stored.ReportObject<Extract<stored.ReportContent, { readonly type: Type }>>;
 
+/** The end of every gap that hides routes. */
+export const ROUTES_MISSING = 'so its routes are missing';
+
 /** For a namespace without reports. */
 const INGRESSES: ReportSource = {
   ...{ alias: 'ingresses', apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', resource: 'ingresses' },
@@ -159,12 +162,15 @@ function viewOf(
 function open({ metadata, report }: Of<'routes'>, gaps: Set<string>): (ViewPart & ReportedRoutes) | undefined {
   const { namespace, format, routes, traffic = '' } = report;
   const unreadable = (why: string): undefined =>
-    void gaps.add(`the RouteReport ${metadata.namespace}/${metadata.name} ${why}, so its routes are missing`);
+    void gaps.add(`the RouteReport ${metadata.namespace}/${metadata.name} ${why}, ${ROUTES_MISSING}`);
   if (format !== stored.REPORT_FORMAT) return unreadable('needs a newer release of this command');
   if (routes === undefined) return unreadable('would be too large');
   try {
     const content = stored.unpack(routes);
     ROUTES.parse(content);
+    for (const { kind, name } of (content as ReportedRoutes).objects.filter(({ isTooLarge }) => isTooLarge)) {
+      gaps.add(`${kind} ${namespace}/${name} is too large to report, ${ROUTES_MISSING}`);
+    }
     return { ...(content as ReportedRoutes), namespace, traffic: () => stored.unpack(traffic) as ReportedTraffic };
   } catch {
     return unreadable('is damaged');

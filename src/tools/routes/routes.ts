@@ -9,6 +9,7 @@ import { columns } from '../columns.js';
 import { printableJson } from '../explain/report.js';
 import { NO_REPORTS, openClusterView, withCaveat } from '../live/cluster-view.js';
 import { readsInstall, type ViewOptions } from '../live/view-options.js';
+import { ROUTES_MISSING } from '../live/reports.js';
 import type { View } from '../live/view.js';
 import {
   accessText,
@@ -107,9 +108,11 @@ function isForHost({ match }: RouteRow, wanted: string | undefined): boolean {
   return host === name || (host.startsWith('*') && name.endsWith(host.slice(1)));
 }
 
-/** A render without routes may have missed them. */
+/** A table without routes may have missed them. */
 function isUnknown({ routes, source, gaps }: RouteTable): boolean {
-  return routes.length === 0 && source === 'render' && gaps.some((gap) => gap !== NO_REPORTS);
+  const hidesRoutes = (gap: string): boolean =>
+    source === 'render' ? gap !== NO_REPORTS : gap.endsWith(ROUTES_MISSING);
+  return routes.length === 0 && gaps.some(hidesRoutes);
 }
 
 function print(selection: Selection, options: RoutesOptions): void {

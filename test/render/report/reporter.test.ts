@@ -69,3 +69,18 @@ it('has no value of an access rule or a condition', async () => {
   expect(text).toMatch(/deny list[^]*x-key|x-key[^]*deny list/);
   expect(text).not.toMatch(/198\.51|hunter2|opensesame/);
 });
+
+it('leaves out the routes of an object with many paths and a long list, and keeps those of its neighbour', async () => {
+  const ranges = Array.from({ length: 3000 }, (_, at) => `10.${at >> 8}.${at & 255}.0/24`);
+  const annotations = { 'allow-source-range': ranges.join(',') };
+  const paths = Array.from({ length: 300 }, (_, at) => ['Prefix', `/p${at}`, 'web']);
+  await changedBy(
+    ingress('large', 'wide', { rules: [rule('wide.test', ...paths)] }, annotations),
+    site('large', 'narrow', annotations),
+  );
+  const { routes, traffic } = parts.get('large 0').content;
+  const { objects } = JSON.parse(routes);
+  expect(objects.find(({ name }) => name === 'wide')).toMatchObject({ isTooLarge: true, routes: [] });
+  expect(objects.find(({ name }) => name === 'narrow').routes).toHaveLength(1);
+  expect(routes.length + traffic.length).toBeLessThan(1_000_000);
+});
