@@ -18,7 +18,7 @@ import type { BackendServerIndex } from './backend-servers.js';
 import type { MarkedRoot } from './marked-root.js';
 import { isForeign, namesOthers, objectRoutes, type RouteFacts } from './object-routes.js';
 import type { OwnerIndex } from './owner-index.js';
-import { isTooLargeToReport } from './report-size.js';
+import { PartBudget } from './report-size.js';
 
 export interface PartInputs {
   readonly root: MarkedRoot;
@@ -41,6 +41,7 @@ export function expiryOf({ state }: MarkedRoot, ref: ObjectRef): number | undefi
 /** Collects the content of one part. Equal inputs give equal text, in whatever order their changes came. */
 export class PartBuilder {
   readonly #router: MemoizedRouter;
+  readonly #budget: PartBudget;
   readonly #objects: Record<'own' | 'full', report.ReportedObject[]> = { own: [], full: [] };
   /** As JSON. */
   readonly #declarations: string[] = [];
@@ -53,6 +54,7 @@ export class PartBuilder {
     private readonly inputs: PartInputs,
   ) {
     this.#router = new MemoizedRouter(inputs.root.state.traffic);
+    this.#budget = new PartBudget(inputs.root.state.traffic);
   }
 
   /** @param key The `refKey` of an object. */
@@ -60,7 +62,7 @@ export class PartBuilder {
     const { root, owners, isLocal } = this.inputs;
     const ref = refOf(key);
     const owned = owners.declarationsOf(key);
-    const isTooLarge = !isLocal && isTooLargeToReport(root.state.traffic, owned);
+    const isTooLarge = !isLocal && !this.#budget.spend(owned);
     const declarations = isTooLarge ? [] : owned;
     // A quarantined object is served from a revision that its readers cannot get.
     const served = root.quarantined.has(key) ? undefined : storedIn(root.state, ref);

@@ -84,3 +84,16 @@ it('leaves out the routes of an object with many paths and a long list, and keep
   expect(objects.find(({ name }) => name === 'narrow').routes).toHaveLength(1);
   expect(routes.length + traffic.length).toBeLessThan(1_000_000);
 });
+
+it('limits a part of many large objects', async () => {
+  const ranges = Array.from({ length: 3000 }, (_, at) => `10.${at >> 8}.${at & 255}.0/24`).join(',');
+  await changedBy(
+    ...Array.from({ length: 50 }, (_, at) => site('blog', `long-${at}`, { 'allow-source-range': ranges })),
+  );
+  const { objects } = JSON.parse(parts.get('blog 0').content.routes);
+  const [omitted, reported] = [true, undefined].map((flag) => objects.filter(({ isTooLarge }) => isTooLarge === flag));
+  expect(omitted.length).toBeGreaterThan(0);
+  expect(omitted.flatMap(({ routes }) => routes)).toEqual([]);
+  expect(reported.length).toBeGreaterThan(30);
+  expect(reported.map(({ name }) => name)).toContain('news');
+});
