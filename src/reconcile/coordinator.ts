@@ -63,7 +63,10 @@ export class Coordinator {
   constructor(private readonly options: CoordinatorOptions) {
     const { host, settings, log } = options;
     this.#restored = [...(options.restored ?? [])];
-    this.#trigger = new Trigger(() => this.cycle(), settings.debounceMs);
+    this.#trigger = new Trigger((superseded) => this.cycle(superseded), {
+      debounceMs: settings.debounceMs,
+      isLeadingEdge: options.reloader?.batchesReloads === true,
+    });
     this.#rollout = new Rollout(options, () => this.#request(true));
     this.#roles = new Roles(options.isElected === true, this.#closing.signal, () => {
       this.#rollout.reset();
@@ -184,7 +187,7 @@ export class Coordinator {
   }
 
   /** Runs one cycle, and waits for the receipt of its resources. Never rejects. */
-  async cycle(): Promise<void> {
+  async cycle(superseded?: AbortSignal): Promise<void> {
     // An apply can also begin between two cycles, when HAProxy confirms a render.
     await this.#rollout.ready();
     const role = (this.#cycleRole = this.#roles.current);
@@ -193,7 +196,7 @@ export class Coordinator {
     this.#cycleRetry.cancel();
     this.#inputs.pause();
     try {
-      const result = await this.#runCycle(role);
+      const result = await this.#runCycle(role, superseded);
       this.#conclude(result, role, (performance.now() - started) / 1000);
     } catch (error) {
       if (error instanceof ThreadLost) this.#cycleRetry.schedule({ retry: 'debounced' });
@@ -204,7 +207,7 @@ export class Coordinator {
     await this.#rollout.ready();
   }
 
-  async #runCycle(role: Role): Promise<CycleResult> {
+  async #runCycle(role: Role, superseded: AbortSignal | undefined): Promise<CycleResult> {
     const { host, onAccepted } = this.options;
     const revision = this.#revision;
     const objects = this.#quarantineRetries.takeReleased();
@@ -212,6 +215,7 @@ export class Coordinator {
     return host.withRenders((handles) =>
       new Cycle(this.options, {
         role,
+        superseded,
         revision,
         handles,
         rollout: this.#rollout,

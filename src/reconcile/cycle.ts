@@ -4,6 +4,7 @@ import type { RenderHandles } from '../render/host/render-handles.js';
 import { objectLabel } from '../render/protocol/keys.js';
 import type { ReconcileReply } from '../render/protocol/messages.js';
 import type { StoredQuarantine } from '../render/protocol/objects.js';
+import { firstOf } from '../util/limited-signal.js';
 import type { Audit } from './audit.js';
 import type { ColdWatch } from './cold-watch.js';
 import type { QuarantineReport } from './quarantine-report.js';
@@ -38,6 +39,8 @@ export interface CycleOptions extends RolloutOptions, Pick<SettleOptions, 'check
 export interface CycleContext {
   /** The role at the start: a follower's cycle publishes nothing even if its replica is elected meanwhile. */
   readonly role: Role;
+  /** Aborts when the next cycle is about to take this one's changes along with newer ones. */
+  readonly superseded: AbortSignal | undefined;
   readonly revision: number;
   readonly handles: RenderHandles;
   readonly rollout: Rollout;
@@ -92,12 +95,11 @@ export class Cycle {
   }
 
   async #settle(first: Rendered): Promise<Result> {
-    const settled = await settle(first, {
-      ...this.options,
-      quarantined: this.context.quarantine.entries,
-      render: () => this.#render(),
-      signal: this.context.role.signal,
-    });
+    const { role, superseded, quarantine } = this.context;
+    const { signal, lift } = firstOf(role.signal, ...(superseded === undefined ? [] : [superseded]));
+    const options = { ...this.options, quarantined: quarantine.entries, render: () => this.#render(), signal };
+    const settled = await settle(first, options).finally(lift);
+    if (superseded?.aborted === true) return { result: 'cancelled' };
     switch (settled.kind) {
       case 'passed':
         return this.#accept(settled);

@@ -36,6 +36,7 @@ export class FollowersReloader implements Reloader {
   #running: string | undefined;
   readonly #timeout: AdaptiveTimeout;
   readonly isAsynchronous = true;
+  readonly batchesReloads = true;
 
   constructor(private readonly options: FollowersReloaderOptions) {
     this.#timeout = new AdaptiveTimeout(options.timeoutMs ?? TIMEOUT_MS);

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
 import { Registry } from 'prom-client';
@@ -111,6 +112,15 @@ backend app
     await confirmed('old2');
     await exported('rendergate_runtime_updates_total 1\n');
     expect((await master.state()).reloads).toBe(1);
+  });
+
+  it('is reloaded once for two publications of a burst', async () => {
+    await start({ reloadInterval: 0.25 });
+    await setTimeout(300);
+    await publish('first', 1);
+    await publish('second', 1);
+    await confirmed('second1');
+    expect([await answer(), (await master.state()).reloads]).toEqual([`second ${ports[1]}`, 2]);
   });
 
   it('is reloaded for other changes, and after a restart without any change', async () => {
