@@ -26,6 +26,9 @@ export interface MasterState {
   readonly oldWorkers: readonly number[];
 }
 
+/** HAProxy 3.0 and 3.4 sometimes leave the connection open after this answer. */
+export const NO_SUCH_WORKER = /^[\s+]*Can't find the target PID/;
+
 /** The rest of a response is dropped. */
 const ANSWER_LIMIT_BYTES = 64 * 1024;
 
@@ -47,9 +50,8 @@ export async function askMaster(
   signal.addEventListener('abort', abort, { once: true });
   try {
     const answer = new BoundedOutput(socket, limitBytes);
-    // HAProxy 3.0 and 3.4 sometimes leave the connection open after this answer.
     socket.on('data', (data: Buffer) => {
-      if (/^\s*Can't find the target PID/.test(data.toString('latin1', 0, 64))) socket.destroy();
+      if (NO_SUCH_WORKER.test(data.toString('latin1', 0, 64))) socket.destroy();
     });
     await once(socket, 'connect');
     socket.end(`${command}\n`);

@@ -1,13 +1,12 @@
 import { filterMessage } from '../../check/message-filter.js';
 import { limitOf } from '../../util/limited-signal.js';
 import { systemErrorCode } from '../../util/system-error.js';
-import { askMaster, type MasterState, parseProcesses } from '../reload/master-socket.js';
+import { type MasterState, parseProcesses } from '../reload/master-socket.js';
 import { type Command, formatCommand, ReloadRequired } from './command.js';
+import { MasterSession } from './master-session.js';
 
 /** For each command. Exceeding it leads to a reload. */
 const TIMEOUT_MS = 10_000;
-/** `show servers state` prints a line for each server. */
-const ANSWER_LIMIT_BYTES = 64 * 1024 * 1024;
 const CHECKPOINT = 'proc.rendergate_checkpoint';
 /** Set by deploy/chart/files/start-haproxy.sh. */
 const FIRST_RELEASE = 'RENDERGATE_FIRST_RELEASE';
@@ -21,17 +20,18 @@ export class WorkerClient {
   #checkpoint: string | undefined;
 
   private constructor(
-    private readonly socket: string,
+    private readonly session: MasterSession,
     private readonly master: MasterState,
     readonly identity: string,
   ) {}
 
   static async connect(socket: string, signal: AbortSignal): Promise<WorkerClient> {
-    const master = parseProcesses(await ask(socket, 'show proc', signal));
+    const session = new MasterSession(socket);
+    const master = parseProcesses(await ask(session, 'show proc', signal));
     if (master?.workers.length !== 1) throw new ReloadRequired('command-failed', 'HAProxy reports no running worker');
-    const { identity } = await describeWorker(socket, master.workers[0] ?? 0, signal);
+    const { identity } = await describeWorker(session, master.workers[0] ?? 0, signal);
     if (identity === undefined) throw new ReloadRequired('command-failed', NO_ANSWER);
-    return new WorkerClient(socket, master, identity);
+    return new WorkerClient(session, master, identity);
   }
 
   get version(): string {
@@ -45,10 +45,10 @@ export class WorkerClient {
    */
   async assertCurrent(signal: AbortSignal): Promise<void> {
     const [pid = 0] = this.master.workers;
-    const master = parseProcesses(await ask(this.socket, 'show proc', signal));
+    const master = parseProcesses(await ask(this.session, 'show proc', signal));
     if (master === undefined) throw new ReloadRequired('command-failed', 'HAProxy reports no running worker');
     const isOld = master.oldWorkers[0] === pid;
-    const now = isOld || master.workers.includes(pid) ? await describeWorker(this.socket, pid, signal) : undefined;
+    const now = isOld || master.workers.includes(pid) ? await describeWorker(this.session, pid, signal) : undefined;
     if (now !== undefined && now.identity === undefined && !isOld)
       throw new ReloadRequired('command-failed', NO_ANSWER);
     if (now?.identity !== this.identity || (isOld && now.isStopping))
@@ -91,9 +91,11 @@ export class WorkerClient {
   async writeCheckpoint(text: string, signal: AbortSignal): Promise<void> {
     const value = SENDABLE_CHECKPOINT.test(text) ? text : '-';
     if (value === this.#checkpoint) return;
-    const command = `experimental-mode on; @!${this.master.workers[0]} set var ${CHECKPOINT} str(${value})`;
-    if (!/^\s+$/.test(await ask(this.socket, command, signal)))
-      throw new ReloadRequired('command-failed', `set var ${CHECKPOINT} failed`);
+    await ask(this.session, 'experimental-mode on', signal);
+    const answer = await this.#send({ verb: 'set var', subject: CHECKPOINT, words: [`str(${value})`] }, signal);
+    // The mode would lengthen each later command.
+    await ask(this.session, 'experimental-mode off', signal);
+    if (!/^\s+$/.test(answer)) throw new ReloadRequired('command-failed', `set var ${CHECKPOINT} failed`);
     this.#checkpoint = value;
   }
 
@@ -128,30 +130,30 @@ export class WorkerClient {
   }
 
   #send(command: Command, signal: AbortSignal): Promise<string> {
-    return ask(this.socket, `@!${this.master.workers[0]} ${formatCommand(command, this.#mapVersion)}`, signal);
+    return ask(this.session, `@!${this.master.workers[0]} ${formatCommand(command, this.#mapVersion)}`, signal);
   }
 }
 
 /** The identity is undefined if the worker does not answer, as when it has just exited. */
 async function describeWorker(
-  socket: string,
+  session: MasterSession,
   pid: number,
   signal: AbortSignal,
 ): Promise<{ identity: string | undefined; isStopping: boolean }> {
-  const info = await ask(socket, `@!${pid} show info float`, signal);
+  const info = await ask(session, `@!${pid} show info float`, signal);
   // A restarted container has the same process ids, so the start time is part of the identity.
   const started = /^Start_time_sec: (\S+)/m.exec(info)?.[1];
   return { identity: started && `${pid} ${started}`, isStopping: /^Stopping: 1/m.test(info) };
 }
 
-async function ask(socket: string, command: string, signal: AbortSignal): Promise<string> {
+async function ask(session: MasterSession, command: string, signal: AbortSignal): Promise<string> {
   const limit = limitOf(signal, TIMEOUT_MS);
   try {
-    return (await askMaster(socket, command, limit.signal, ANSWER_LIMIT_BYTES)).toString();
+    return await session.ask(command, limit.signal);
   } catch (error) {
     if (signal.aborted) throw new ReloadRequired('command-failed', 'a runtime update was canceled');
     const cause = limit.signal.aborted ? `no answer within ${TIMEOUT_MS} ms` : systemErrorCode(error);
-    throw new ReloadRequired('command-failed', `the master socket ${socket} is unavailable (${cause})`);
+    throw new ReloadRequired('command-failed', `the master socket ${session.path} is unavailable (${cause})`);
   } finally {
     limit.lift();
   }
