@@ -5,6 +5,7 @@ import { type CheckSettings, MAIN_FILE } from '../config/render-config.js';
 import type { CheckPool } from './check-pools.js';
 import type { CheckEnd, CheckRunner } from './check-runner.js';
 import { findProgram, stampOf, type FoundProgram } from './find-program.js';
+import { Launcher } from './launcher.js';
 import { memoryLimitMiB } from './memory-limit.js';
 import {
   type FileToWrite,
@@ -56,6 +57,7 @@ export class LocalRunner implements CheckRunner {
   private readonly log: (message: string, fields: object) => void;
   private readonly program: FoundProgram;
   private readonly runAs = process.getuid?.() === 0 ? NOBODY : undefined;
+  private readonly launcher = new Launcher(this.runAs);
   private readonly closing = new AbortController();
   private readonly groups = new Set<number>();
   private readonly directories = new Set<string>();
@@ -117,6 +119,7 @@ export class LocalRunner implements CheckRunner {
 
   async close(): Promise<void> {
     this.closing.abort();
+    this.launcher.close();
     await Promise.allSettled([this.swept, this.probe?.answer]);
     process.off('exit', this.onExit);
   }
@@ -150,12 +153,13 @@ export class LocalRunner implements CheckRunner {
     }
   }
 
-  private start(program: string, directory: string, control: RunControl): Promise<RunEnd> {
+  private start(program: string, directory: string, { memoryMiB, ...control }: RunControl): Promise<RunEnd> {
     return runProgram({
       program,
-      args: this.argumentsFor(program, directory, control.memoryMiB),
+      args: this.argumentsFor(program, directory, memoryMiB),
       directory,
       runAs: this.runAs,
+      limits: { memoryMiB, launcher: this.launcher },
       ...control,
       groups: this.groups,
     });
@@ -174,7 +178,7 @@ export class LocalRunner implements CheckRunner {
       directory: '/',
       runAs: this.runAs,
       timeoutMs: VERSION_TIMEOUT_MS,
-      memoryMiB: this.settings.memoryMiB,
+      limits: { memoryMiB: this.settings.memoryMiB, launcher: this.launcher },
       signal: this.closing.signal,
       groups: this.groups,
     });

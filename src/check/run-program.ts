@@ -1,9 +1,10 @@
 import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import { BoundedOutput } from './bounded-output.js';
 import { cpuWaitMs } from './cpu-wait.js';
 import { watchDataSize } from './data-size.js';
+import { type Launcher, NO_DIRECTORY, SHELL_NAME } from './launcher.js';
 import type { RunAs } from './private-directory.js';
 
 export interface ProgramRun {
@@ -13,8 +14,8 @@ export interface ProgramRun {
   readonly directory: string;
   readonly runAs: RunAs | undefined;
   readonly timeoutMs: number;
-  /** Undefined: no limits but that of time. */
-  readonly memoryMiB: number | undefined;
+  /** Without them, only time is limited. The launcher has the same user. */
+  readonly limits?: { readonly memoryMiB: number; readonly launcher: Launcher };
   readonly signal: AbortSignal;
   /** Runs at low CPU priority. */
   readonly isBackground?: boolean;
@@ -33,7 +34,7 @@ export type RunEnd =
   | { readonly kind: 'missing'; readonly problem: string }
   | { readonly kind: 'failed'; readonly problem: string };
 
-type Child = ChildProcessByStdio<null, Readable, Readable>;
+type Child = ChildProcessByStdio<Writable | null, Readable, Readable>;
 
 /** Kept of each of stdout and stderr: some 2,000 messages, and never enough to matter in memory. */
 const OUTPUT_LIMIT_BYTES = 256 * 1024;
@@ -48,20 +49,8 @@ const PIPE_GRACE_MS = 250;
 /** Between stdout and stderr, so that no line is made of both. */
 const LINE_END = Buffer.from('\n');
 
-const SHELL = '/bin/sh';
-
 /** `os.setPriority` would need CAP_SYS_NICE when the checker runs as another user. */
 const NICE = ['/usr/bin/nice', '/bin/nice'].find((path) => existsSync(path));
-
-/** First word of the shell's own messages, which tells them from the checker's. */
-const SHELL_NAME = 'rendergate-limits';
-
-/**
- * Sets the limits that Node cannot set, then becomes the checker (same process). Needed because `haproxy -m` has no
- * effect under `-c` (tried with 2.6: `-m 10` passes a file that takes 91 MB). Data size, in KiB, counts what is really
- * written to, unlike the address space; core dumps could hold keys. PWD and the like are the shell's additions.
- */
-const LIMIT_SCRIPT = 'ulimit -c 0; ulimit -d "$1"; shift; unset PWD OLDPWD SHLVL; exec "$@"';
 
 /**
  * Runs a program with an empty environment, without input, in a process group of its own, and kills that group at its
@@ -96,24 +85,17 @@ export function killGroup(group: number | undefined): void {
 }
 
 function start(run: ProgramRun): Child {
-  const [program, args] = withPriority(run, withLimits(run));
-  return spawn(program, args, {
-    cwd: run.directory,
-    env: {},
-    stdio: ['ignore', 'pipe', 'pipe'],
-    detached: true,
-    ...(run.runAs ?? {}),
-  });
+  const { directory, limits, runAs } = run;
+  const [program, args] = withPriority(run);
+  const launched = limits?.launcher.launch({ program, args, directory, memoryMiB: limits.memoryMiB });
+  return (
+    launched ??
+    spawn(program, args, { cwd: directory, env: {}, stdio: ['ignore', 'pipe', 'pipe'], detached: true, ...runAs })
+  );
 }
 
-function withPriority(run: ProgramRun, [program, args]: [string, string[]]): [string, string[]] {
-  return run.isBackground === true && NICE !== undefined ? [NICE, ['-n', '10', program, ...args]] : [program, args];
-}
-
-function withLimits(run: ProgramRun): [string, string[]] {
-  if (run.memoryMiB === undefined || !existsSync(SHELL)) return [run.program, [...run.args]];
-  const limit = String(Math.ceil(run.memoryMiB * 1024));
-  return [SHELL, ['-c', LIMIT_SCRIPT, SHELL_NAME, limit, run.program, ...run.args]];
+function withPriority({ program, args, isBackground }: ProgramRun): [string, readonly string[]] {
+  return isBackground === true && NICE !== undefined ? [NICE, ['-n', '10', program, ...args]] : [program, args];
 }
 
 function supervise(run: ProgramRun, child: Child): Promise<RunEnd> {
@@ -121,7 +103,7 @@ function supervise(run: ProgramRun, child: Child): Promise<RunEnd> {
   const stderr = new BoundedOutput(child.stderr, OUTPUT_LIMIT_BYTES);
   const { pid } = child;
   if (pid !== undefined) run.groups.add(pid);
-  const dataSize = watchDataSize(pid, run.memoryMiB);
+  const dataSize = watchDataSize(pid, run.limits?.memoryMiB);
   const ended = new Promise<RunEnd>((resolve) => {
     const stop = onStop(run, pid, (end) => {
       killGroup(pid);
@@ -201,8 +183,10 @@ async function drained(outputs: readonly BoundedOutput[]): Promise<void> {
 
 function exitOf(run: ProgramRun, code: number | null, signal: string | null, out: Buffer, err: Buffer): RunEnd {
   if (code === null) return { kind: 'signalled', signal: signal ?? 'unknown' };
-  const shellGaveUp = (code === 126 || code === 127) && err.subarray(0, SHELL_NAME.length).toString() === SHELL_NAME;
-  if (!shellGaveUp) return { kind: 'exited', code, output: Buffer.concat([out, LINE_END, err]) };
+  const isFromShell =
+    code >= NO_DIRECTORY && code <= 127 && err.subarray(0, SHELL_NAME.length).toString() === SHELL_NAME;
+  if (!isFromShell) return { kind: 'exited', code, output: Buffer.concat([out, LINE_END, err]) };
+  if (code === NO_DIRECTORY) return startFailure(run, { code: 'EACCES' });
   const what = code === 127 ? 'was not found' : `is not executable${userOf(run)}`;
   return { kind: 'missing', problem: `${run.program} ${what}` };
 }

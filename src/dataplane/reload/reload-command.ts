@@ -26,7 +26,6 @@ export async function reloadByCommand(
           directory: process.cwd(),
           runAs: undefined,
           timeoutMs,
-          memoryMiB: undefined,
           signal,
           groups: new Set(),
         });
