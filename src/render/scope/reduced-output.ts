@@ -4,8 +4,11 @@ import type { CheckFinding } from '../protocol/finding.js';
 import type { FlatFile } from '../protocol/outputs.js';
 import { fileOf, inSegment, type OutputUnits, type Unit } from './units.js';
 
-/** Otherwise HAProxy loads the system's CA certificates for its HTTP client, which takes most of a small check. */
-const SKIP_SYSTEM_CAS = '.if feature(OPENSSL)\nglobal\n  httpclient.ssl.verify none\n.endif\n';
+/**
+ * Otherwise HAProxy loads the system's CA certificates for its HTTP client, and fills its TLS session cache with empty
+ * blocks. That takes most of a small check.
+ */
+const SKIP_SYSTEM_CAS = '.if feature(OPENSSL)\nglobal\n  httpclient.ssl.verify none\n  tune.ssl.cachesize 0\n.endif\n';
 
 /** The ways in which HAProxy writes a position. Each matches only the line number, and captures the file. */
 const POSITIONS = [
