@@ -92,7 +92,11 @@ class Planner {
       return loaded === undefined || this.state.backends.get(loaded, loaded) === section ? [] : { loaded, section };
     });
     const hasOnlyServerChanges = this.#reload === undefined && this.state.pending.isEmpty();
-    const held = updates.length === 0 || hasOnlyServerChanges ? new Set<string>() : this.#heldBackends();
+    // A section also changes when the one after it comes or goes. Finding the held backends reads the whole output.
+    const areUnchanged = updates.every(
+      ({ loaded, section }) => this.state.backends.get(loaded, loaded).text.trimEnd() === section.text.trimEnd(),
+    );
+    const held = areUnchanged || hasOnlyServerChanges ? new Set<string>() : this.#heldBackends();
     this.state = { ...this.state, pendingBackends: this.#pendingBackends };
     for (const update of updates) if (!held.has(update.section.name)) this.#updateBackend(update, false);
     // A new route can depend on anything that waits for the reload: its backend, or the rules that protect it.
