@@ -1,7 +1,8 @@
-// Compiles the shipped templates and modules. Runs after bundle.mjs, which deletes the result when the compiler changes.
-import { readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
+// Parses the shipped document, and compiles its templates and modules. Runs after bundle.mjs, which deletes the result when the compiler changes.
+import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FROZEN, FROZEN_FILE } from '../dist/src/config/frozen-config.js';
+import { preparse, PREPARSED_FILE } from '../dist/src/config/preparsed.js';
 import { API_VERSION, KIND } from '../dist/src/config/schema.js';
 import { PRECOMPILED_FILE, PRECOMPILED_FROZEN_FILE, precompiledKey } from '../dist/src/template/precompiled.js';
 import { SHIPPED_CONFIG } from '../dist/src/util/package-root.js';
@@ -18,9 +19,17 @@ async function precompile(target, inputs, load) {
     ...config.modules.map(({ source }) => entry('module', compiledModule(source))),
     ...renderedOf(config).map((source) => entry('template', compileRendered(source))),
   ];
-  writeFileSync(`${target}.tmp`, JSON.stringify(Object.fromEntries(entries)));
+  writeJson(target, Object.fromEntries(entries));
+}
+
+function writeJson(target, value) {
+  writeFileSync(`${target}.tmp`, JSON.stringify(value));
   renameSync(`${target}.tmp`, target);
 }
+
+const document = join(SHIPPED_CONFIG, 'rendergate.yaml');
+if (modified(document) >= modified(PREPARSED_FILE))
+  writeJson(PREPARSED_FILE, preparse(readFileSync(document, 'utf8')) ?? null);
 
 const shipped = readdirSync(SHIPPED_CONFIG, { recursive: true }).map((path) => join(SHIPPED_CONFIG, path));
 await precompile(PRECOMPILED_FILE, shipped, async () => {

@@ -21,8 +21,10 @@ export class Diagnostics {
 
   constructor(
     private readonly file: string,
-    private readonly document: Document,
+    private document: Document | (() => Document),
     private readonly lines: LineCounter,
+    /** What `firstLineAt` would find, for fields where that is known without the document. */
+    private readonly firstLines: Readonly<Record<string, number>> = {},
   ) {}
 
   /** Places mistakes in inherited fields in the document that this one extends. */
@@ -63,8 +65,12 @@ export class Diagnostics {
     return depth === path.length && isScalar(node) ? node : undefined;
   }
 
-  lineOf(node: Node): number {
-    return this.placeAt(node.range?.[0] ?? 0).line;
+  /** The line on which the text of the scalar at a path begins. */
+  firstLineAt(path: FieldPath): number {
+    const known = this.firstLines[fieldName(path)];
+    if (known !== undefined) return known;
+    const scalar = this.scalarAt(path);
+    return scalar === undefined ? 1 : firstLineOf(scalar, this.lines);
   }
 
   #push(path: FieldPath, message: string, end: 'key' | 'value'): void {
@@ -89,6 +95,7 @@ export class Diagnostics {
 
   /** As far as the path leads: offsets of the last name and of its value. */
   #nearest(path: FieldPath): { key: number; value: number; node: unknown; depth: number } {
+    if (typeof this.document === 'function') this.document = this.document();
     let node: unknown = this.document.contents;
     let key = startOf(node);
     let depth = 0;
@@ -101,6 +108,11 @@ export class Diagnostics {
     }
     return { key, value: startOf(node) || key, node, depth };
   }
+}
+
+export function firstLineOf(scalar: Scalar, lines: LineCounter): number {
+  const isBlock = scalar.type === 'BLOCK_LITERAL' || scalar.type === 'BLOCK_FOLDED';
+  return Math.max(1, lines.linePos(startOf(scalar)).line) + (isBlock ? 1 : 0);
 }
 
 /** Whether one of the two leads to the other. */

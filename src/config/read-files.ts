@@ -57,9 +57,9 @@ const LINKS_OUTSIDE = { problem: 'is a link that points outside the configuratio
 export function listFiles(folder: string, directory: string): { files: string[] } | { problem: string } {
   if (!isInside(directory)) return NOT_INSIDE;
   const walk = (below: string, parents: readonly string[]): string[] => {
-    const real = realpathSync(join(folder, directory, below));
+    const real = realpathSync.native(join(folder, directory, below));
     if (parents.includes(real)) return [];
-    if (!isInside(relative(realpathSync(folder), real) || '.'))
+    if (!isInside(relative(realpathSync.native(folder), real) || '.'))
       throw Object.assign(new Error(LINKS_OUTSIDE.problem), { code: below === '' ? 'OUTSIDE' : 'OUTSIDE_BELOW' });
     return readdirSync(real)
       .filter((name) => !name.startsWith('.') && name !== 'node_modules')
@@ -98,8 +98,8 @@ function filesIn(folder: string, wanted: RegExp, below = ''): readonly string[] 
 /** The text of a file; with `folder`, only if that is where it really lies. Never waits: a pipe is no file. */
 function readBounded(path: string, folder?: string): { text: string } | { problem: string } {
   try {
-    const real = realpathSync(path);
-    if (folder !== undefined && !isInside(relative(realpathSync(folder), real))) return LINKS_OUTSIDE;
+    const real = realpathSync.native(path);
+    if (folder !== undefined && !isInside(relative(realpathSync.native(folder), real))) return LINKS_OUTSIDE;
     const stats = statSync(real);
     if (!stats.isFile()) return { problem: 'is not a file' };
     if (stats.size > MAX_BYTES) return { problem: `is larger than ${MAX_BYTES} bytes` };

@@ -1,9 +1,10 @@
-import type { LineCounter } from 'yaml';
+import { type LineCounter, parseDocument } from 'yaml';
 import { Diagnostics } from './diagnostics.js';
 import { expandDirectories, moduleDirectories } from './module-directories.js';
+import { preparsed } from './preparsed.js';
 import { type ConfigDiagnostic, ConfigError } from './render-config.js';
 import { type CheckTemplate, type ReadTemplate, Templates } from './templates.js';
-import { parseYamlText, type SyntaxMistake } from './yaml-text.js';
+import { linesOf, parseYamlText, type SyntaxMistake } from './yaml-text.js';
 import { readYamlValue } from './yaml-value.js';
 
 /** A document as it was read, before validation. */
@@ -21,15 +22,25 @@ export function readSource(
   readTemplate: ReadTemplate,
   checkTemplate: CheckTemplate,
 ): Source {
+  const { value, diagnostics } = readValue(text, file);
+  const root = expandDirectories(value, readTemplate, diagnostics);
+  const templates = new Templates({ file, text }, readTemplate, checkTemplate, diagnostics);
+  return { root, directories: moduleDirectories(value).map(([, path]) => path), templates, diagnostics };
+}
+
+function readValue(text: string, file: string): { readonly value: unknown; readonly diagnostics: Diagnostics } {
+  const known = preparsed(text);
+  if (known !== undefined) {
+    const diagnostics = new Diagnostics(file, () => parseDocument(text), linesOf(text), known.firstLines);
+    return { value: known.value, diagnostics };
+  }
   const yaml = parseYamlText(text);
   if (yaml.kind === 'broken') throw brokenFile(file, yaml.mistakes, yaml.lines);
   const diagnostics = new Diagnostics(file, yaml.document, yaml.lines);
   const { value, mistakes } = readYamlValue(yaml.document);
   for (const { offset, path, message, lost } of mistakes) diagnostics.addAt(offset, path, message, lost);
   diagnostics.settle();
-  const root = expandDirectories(value, readTemplate, diagnostics);
-  const templates = new Templates({ file, text }, readTemplate, checkTemplate, diagnostics);
-  return { root, directories: moduleDirectories(value).map(([, path]) => path), templates, diagnostics };
+  return { value, diagnostics };
 }
 
 function brokenFile(file: string, mistakes: readonly SyntaxMistake[], lines: LineCounter): ConfigError {

@@ -130,13 +130,13 @@ export class Templates {
       return { source: { name, text, file, firstLine: 1 }, file, fileText: text };
     }
     const { file, text: fileText } = this.document;
-    const scalar = this.diagnostics.scalarAt(path);
-    const isBlock = scalar?.type === 'BLOCK_LITERAL' || scalar?.type === 'BLOCK_FOLDED';
-    const firstLine = scalar === undefined ? 1 : this.diagnostics.lineOf(scalar) + (isBlock ? 1 : 0);
-    const toFile = ({ line, column }: Place): Place =>
-      scalar === undefined
+    const firstLine = this.diagnostics.firstLineAt(path);
+    const toFile = ({ line, column }: Place): Place => {
+      const scalar = this.diagnostics.scalarAt(path);
+      return scalar === undefined
         ? { line: firstLine, column }
         : this.diagnostics.placeAt(offsetInFile(scalar, fileText, line, column));
+    };
     return { source: { name, text, file: basename(file), firstLine }, file, fileText, toFile };
   }
 

@@ -46,7 +46,7 @@ export function parseYamlText(text: string): YamlText {
 }
 
 /** Counted here, since the parser passes over some line breaks where the text is no YAML. */
-function linesOf(text: string): LineCounter {
+export function linesOf(text: string): LineCounter {
   const lines = new LineCounter();
   for (let at = 0; at !== -1; at = text.indexOf('\n', at) + 1 || -1) lines.addNewLine(at);
   return lines;
