@@ -1,15 +1,18 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { dump } from 'js-yaml';
 import { inspectPem, type PemReport } from '../util/pem.js';
+import { cachedRecently } from '../util/text-cache.js';
 import { type CertificateInfo, parseCertificate } from '../util/x509.js';
 import { type FailOptions, FieldFault, shown, TemplateFault } from './faults.js';
 
+const decodeBase64 = cachedRecently((text) => Buffer.from(text, 'base64').toString('utf8'));
+
 /** Pure helpers that every template sees. All are deterministic functions of their arguments and hold no state. */
 export const HELPERS = {
-  base64Decode: (text: string): string => Buffer.from(String(text), 'base64').toString('utf8'),
+  base64Decode: (text: string): string => decodeBase64(String(text)),
   base64Encode: (text: string): string => Buffer.from(String(text), 'utf8').toString('base64'),
-  sha256: (text: string): string => createHash('sha256').update(String(text)).digest('hex'),
+  sha256: (text: string): string => hash('sha256', String(text)),
   toJson: (value: unknown): string => JSON.stringify(value) ?? 'null',
   toYaml: (value: unknown): string => dump(value, { sortKeys: true, lineWidth: -1, noRefs: true }),
   parseCertificate: (pem: string): CertificateInfo | undefined => parseCertificate(String(pem)),
