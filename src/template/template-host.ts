@@ -135,6 +135,11 @@ export class TemplateHost {
     return trace;
   }
 
+  /** Evaluates a template and the modules that it imports, without running it. */
+  preload(template: TemplateSource, kind: TemplateKind): void {
+    this.#load(template, kind);
+  }
+
   /** Calls a function that a module exports. It sees only its argument. Throws whatever the function throws. */
   callModule(module: string, name: string, argument: unknown): unknown {
     this.#trace = undefined;

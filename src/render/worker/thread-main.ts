@@ -7,6 +7,7 @@ import { planRender } from '../session/plan.js';
 import { WakeSignal } from '../protocol/wake-signal.js';
 import { OutputLister } from '../output/output-lister.js';
 import { textsOfFiles } from '../output/output-tree.js';
+import { preloadTemplates } from './preload.js';
 import { createProgress, profileHandlers } from './profile.js';
 import { AuditedRoots } from '../quarantine/audited-roots.js';
 import { RetryRenders } from '../quarantine/retry-renders.js';
@@ -116,6 +117,7 @@ function start(port: MessagePort): void {
   };
   let loop = createLoop({ tunesHeap: true });
   port.on('message', (text: string) => loop.take(text));
+  void preloadTemplates(host, config);
 }
 
 if (parentPort !== null) start(parentPort);
