@@ -15,6 +15,6 @@ export async function annotationRows(): Promise<readonly Row[]> {
     plain: allowed(plain, SIZE),
     mixed: (round) => timeReview(mixed, withAnnotationMix(tlsIngress(SIZE + round))),
   });
-  const note = `median ${median(times.mixed).toFixed(1)} ms, slowest ${Math.max(...times.mixed).toFixed(0)} ms; as tls-allow-3000`;
+  const note = `median ${median(times.mixed).toFixed(1)} ms, slowest ${Math.max(...times.mixed).toFixed(0)} ms; as tls-allow-3000-ms`;
   return [atMost('annotated-review-3000', medianRatio(times.mixed, times.plain), 1.5, 'x plain', note)];
 }

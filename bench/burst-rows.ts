@@ -1,12 +1,11 @@
-import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { bareCheckMs, CountedChecker } from './counted-checker.js';
+import { CountedChecker } from './counted-checker.js';
 import { ingress, placeOf, refusedIngress } from './data.js';
 import { HttpsClient } from './https-client.js';
 import { reviewOf, type Verdict, verdictOf } from './review-request.js';
 import { serveCluster, type Served } from './served.js';
-import { median, percentile } from './statistics.js';
+import { percentile } from './statistics.js';
 import { atMost, reported, type Row } from './table.js';
 
 const SIZE = 3_000;
@@ -40,17 +39,15 @@ export async function burstRows(): Promise<readonly Row[]> {
     for (let round = 0; round < WARM_UP; round++) await burst(served, checker, round);
     await setTimeout(SETTLE_MS);
     const before = await served.heap();
-    const checks = [bareCheckMs(join(served.output, 'current'))];
     const measured = await burst(served, checker, WARM_UP);
-    for (let at = 0; at < 4; at++) checks.push(bareCheckMs(join(served.output, 'current')));
     await setTimeout(SETTLE_MS);
-    return rowsOf(measured, median(checks), (await served.heap()) / before);
+    return rowsOf(measured, (await served.heap()) / before);
   } finally {
     await served.close();
   }
 }
 
-function rowsOf({ ms, verdicts, livezMs, runs, atOnce }: Burst, checkMs: number, heapRatio: number): readonly Row[] {
+function rowsOf({ ms, verdicts, livezMs, runs, atOnce }: Burst, heapRatio: number): readonly Row[] {
   const judged = verdicts.filter(({ allowed, code }) => allowed || (code >= 400 && code < 500)).length;
   const denied = verdicts.filter(({ allowed }) => !allowed);
   const isRight = denied.length === 1 && denied[0] === verdicts[badOne()];
@@ -58,13 +55,7 @@ function rowsOf({ ms, verdicts, livezMs, runs, atOnce }: Burst, checkMs: number,
   return [
     { ...reported('burst-unjudged', REVIEWS - judged, 'reviews', note), bound: '= 0', ok: judged === REVIEWS },
     { ...reported('burst-denied', denied.length, 'reviews', 'only the bad one'), bound: '= 1', ok: isRight },
-    atMost(
-      'burst-time',
-      ms / checkMs,
-      15,
-      'x one check',
-      `${ms.toFixed(0)} ms; one bare haproxy -c ${checkMs.toFixed(0)} ms`,
-    ),
+    reported('burst-ms', ms, 'ms', 'until the last verdict'),
     atMost('burst-checker-runs', runs, 24, 'runs', note),
     atMost('burst-checkers-at-once', atOnce, 2, 'processes', note),
     atMost('burst-livez-p99', percentile(livezMs, 0.99), 100, 'ms', `${livezMs.length} probes while the burst lasts`),

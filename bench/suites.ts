@@ -26,12 +26,11 @@ const CLUSTER_ROWS = [
 const RELEASE_ROWS = ['first-verdict-to-0.2', 'review-to-0.2'];
 
 const LIVE_ROWS = [
-  'live-full-check-ms',
-  'live-endpoint',
+  'live-endpoint-ms',
   'live-reloads',
   'live-failed-requests',
   'live-websockets-cut',
-  'live-create-p99',
+  'live-create-p99-ms',
   'live-create-unjudged',
 ];
 
@@ -39,6 +38,11 @@ const TRAEFIK_ROWS = [
   ...['create', 'delete', 'endpoint', 'cpu', 'memory', 'start'].map((figure) => `traefik-${figure}-3000`),
   'traefik-create-300',
   'traefik-reloads',
+];
+
+const LATEST_RELEASE_ROWS = [
+  ...['endpoint', 'create'].flatMap((change) => [300, 3_000].map((size) => `${change}-${size}-to-0.3`)),
+  'start-300-to-0.3',
 ];
 
 const REPORT_ROWS = ['reports-memory', 'reports-change-latency'];
@@ -98,10 +102,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   tls: {
     rows: [
       'tls-full-check-3000-ms',
-      'tls-allow-3000',
-      'tls-deny-3000',
-      'tls-allow-3000-socket',
-      'tls-deny-3000-socket',
+      'tls-allow-3000-ms',
+      ...['deny', 'allow-socket', 'deny-socket'].map((name) => `tls-${name}-to-allow`),
     ],
     run: async () => (await import('./tls/review-rows.js')).tlsReviewRows(),
   },
@@ -132,6 +134,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: TRAEFIK_ROWS,
     isolated: true,
     run: async () => (await import('./creation/traefik-rows.js')).traefikRows(TRAEFIK_ROWS),
+  },
+  'latest-release': {
+    rows: LATEST_RELEASE_ROWS,
+    isolated: true,
+    run: async () => (await import('./creation/release-rows.js')).latestReleaseRows(LATEST_RELEASE_ROWS),
   },
   reload: {
     rows: ['endpoint-during-reload'],
@@ -307,7 +314,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: [
       'burst-unjudged',
       'burst-denied',
-      'burst-time',
+      'burst-ms',
       'burst-checker-runs',
       'burst-checkers-at-once',
       'burst-livez-p99',

@@ -5,6 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { findProgram } from '../../src/check/find-program.js';
 import { findHaproxy } from '../../test/cases/checker-shim.js';
 import { cacheRoot } from '../../test/e2e/setup/assets.js';
+import { CLI } from '../../test/support/project.js';
 import { ingressClass } from '../data.js';
 import { type ApiServer, enableWebhook, startRendergate } from '../tls/live-cluster.js';
 import { HTTP_PORT, HTTPS_PORT } from '../tls/traffic.js';
@@ -37,10 +38,11 @@ export function whyNoDynamicBackends(): string | undefined {
   return `needs HAProxy 3.4, not ${major}.${minor}; run it through scripts/with-haproxy-3.4.sh`;
 }
 
-export async function runRendergate(api: ApiServer, last: number): Promise<Controller> {
+/** @param cli The built program, by default that of this checkout. */
+export async function runRendergate(api: ApiServer, last: number, cli: string = CLI): Promise<Controller> {
   await api.store.create([ingressClass()]);
   const started = performance.now();
-  const { server, haproxy } = await startRendergate(api);
+  const { server, haproxy } = await startRendergate(api, { cli });
   const startMs = await msUntilServed(last, started);
   const disableWebhook = await enableWebhook(api, server);
   const pids = [server.pid, haproxy.pid];

@@ -69,12 +69,12 @@ function rowsOf(small: Pair, large: Pair): readonly Row[] {
   };
   const created = `until the first 200 with its certificate, median of ${SAMPLES}`;
   return [
-    ratio('create-3000', large, 'create', 1 / 8, created),
+    ratio('create-3000', large, 'create', 1 / 10, created),
     ratio('delete-3000', large, 'delete', 1 / 8, 'until the first 404'),
     ratio('endpoint-3000', large, 'endpoint', 1 / 10, 'until the new Pod answers'),
     ratio('cpu-3000', large, 'cpu', 1 / 5, `for each change; ${cpuUntilIdle.toFixed(0)} ms until idle again`),
-    ratio('memory-3000', large, 'memory', 1.25, `peak; ${memoryWithCheckers.toFixed(0)} MiB with running checkers`),
-    ratio('start-3000', large, 'start', 3, 'until the last host answers'),
+    ratio('memory-3000', large, 'memory', 1.15, `peak; ${memoryWithCheckers.toFixed(0)} MiB with running checkers`),
+    ratio('start-3000', large, 'start', 2.75, 'until the last host answers'),
     ratio('create-300', small, 'create', 1, created),
     atMost('traefik-reloads', small.ours.reloads + reloads, 0, 'reloads', "HAProxy's, during all these changes"),
   ];

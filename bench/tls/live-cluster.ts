@@ -4,6 +4,7 @@ import { ApiClient } from '../../src/cluster/client/api-client.js';
 import type { Assets } from '../../test/e2e/setup/assets.js';
 import { type ControlPlane, startControlPlane } from '../../test/e2e/setup/control-plane.js';
 import { type Haproxy, startHaproxy } from '../../test/support/haproxy.js';
+import { CLI } from '../../test/support/project.js';
 import { until } from '../../test/support/until.js';
 import { type Manifest, placeOf, refusedIngress, withoutClusterIp } from '../data.js';
 import { KubeStore } from '../kube-store.js';
@@ -29,6 +30,8 @@ interface LiveOptions {
   /** A directory of CustomResourceDefinitions to install first. */
   readonly crds?: string;
   readonly extraContext?: object;
+  /** The built program. */
+  readonly cli?: string;
   /** For the server's process. */
   readonly nodeArgs?: readonly string[];
 }
@@ -74,11 +77,12 @@ export function withLiveCluster<T>(
 /** Starts the server, and then HAProxy on its first output. */
 export async function startRendergate(
   { plane }: ApiServer,
-  { extraContext, nodeArgs = [] }: LiveOptions = {},
+  { extraContext, cli = CLI, nodeArgs = [] }: LiveOptions = {},
 ): Promise<Rendergate> {
   const masterSocket = join(temporaryDirectory().path, 'master.sock');
   const server = await serve({
     config: trafficConfig(extraContext),
+    cli,
     nodeArgs,
     args: ['--kubeconfig', plane.kubeconfig, '--reload-socket', masterSocket],
   });

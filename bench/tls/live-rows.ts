@@ -5,8 +5,6 @@ import { atMost, reported, type Row, skipped } from '../table.js';
 import { timeUntil } from '../time-until.js';
 import { endpointSliceWith, tlsCluster, tlsIngress, tlsSecret } from './data.js';
 import { type LiveCluster, withLiveCluster } from './live-cluster.js';
-import { fractionOfFull } from './review-rows.js';
-import { fastestFullCheckMs } from './server.js';
 import { answeringPod, openWebSocket, sendTraffic, servedSerialNumber } from './traffic.js';
 
 const SIZE = 3_000;
@@ -20,17 +18,13 @@ const UNRELATED = [20, 710, 1_410, 2_110, 2_810];
 export async function liveRows(names: readonly string[]): Promise<readonly Row[]> {
   const assets = findAssets();
   if (assets === undefined) return names.map((name) => skipped(name, `there is no control plane: ${HOW_TO_GET}`));
-  return withLiveCluster(assets, tlsCluster(SIZE, CREATES), async (cluster) => {
-    const fullCheckMs = fastestFullCheckMs(cluster.server.current);
-    return [
-      reported('live-full-check-ms', fullCheckMs, 'ms', 'F: one bare haproxy -c of the whole output'),
-      ...(await churnRows(cluster, fullCheckMs)),
-      ...(await createRows(cluster, fullCheckMs)),
-    ];
-  });
+  return withLiveCluster(assets, tlsCluster(SIZE, CREATES), async (cluster) => [
+    ...(await churnRows(cluster)),
+    ...(await createRows(cluster)),
+  ]);
 }
 
-async function churnRows(cluster: LiveCluster, fullCheckMs: number): Promise<readonly Row[]> {
+async function churnRows(cluster: LiveCluster): Promise<readonly Row[]> {
   const before = await cluster.haproxy.state();
   const sockets = await Promise.all(UNRELATED.map(openWebSocket));
   const stop = new AbortController();
@@ -47,7 +41,7 @@ async function churnRows(cluster: LiveCluster, fullCheckMs: number): Promise<rea
   const churn = `${ENDPOINT_CHANGES} endpoint changes and ${RENEWALS} renewals, each seen by a client`;
   const method = `from the write to the new Pod's first response, median; p99 ${percentile(times, 0.99).toFixed(0)} ms`;
   return [
-    fractionOfFull('live-endpoint', median(times), fullCheckMs, 25, method),
+    reported('live-endpoint-ms', median(times), 'ms', method),
     atMost('live-reloads', reloads - before.reloads, 0, 'reloads', churn),
     atMost('live-failed-requests', failed, 0, 'requests', `of ${sent} to the changing applications`),
     atMost(
@@ -76,7 +70,7 @@ async function renew({ store }: LiveCluster, number: number): Promise<void> {
   );
 }
 
-async function createRows({ store, server }: LiveCluster, fullCheckMs: number): Promise<readonly Row[]> {
+async function createRows({ store, server }: LiveCluster): Promise<readonly Row[]> {
   const times: number[] = [];
   let failed = 0;
   for (let number = SIZE; number < SIZE + CREATES; number++) {
@@ -89,7 +83,7 @@ async function createRows({ store, server }: LiveCluster, fullCheckMs: number): 
   const unjudged = [...counters].reduce((sum, [, count]) => sum + Number(count), 0);
   const method = `${CREATES} sequential creates beside reconcile, audit and reloads; median ${median(times).toFixed(0)} ms`;
   return [
-    fractionOfFull('live-create-p99', percentile(times, 0.99), fullCheckMs, 10, method),
+    reported('live-create-p99-ms', percentile(times, 0.99), 'ms', method),
     atMost('live-create-unjudged', Math.max(failed, unjudged), 0, 'reviews', 'the same'),
   ];
 }

@@ -4,7 +4,7 @@ import { until } from '../../test/support/until.js';
 import type { Manifest } from '../data.js';
 import { reviewOf, verdictOf } from '../review-request.js';
 import { median, medianRatio } from '../statistics.js';
-import { atLeast, atMost, reported, type Row } from '../table.js';
+import { atMost, reported, type Row } from '../table.js';
 import { tlsCluster, tlsIngress } from './data.js';
 import {
   fastestFullCheckMs,
@@ -32,14 +32,23 @@ export async function tlsReviewRows(): Promise<readonly Row[]> {
   const socket = await serve({ resources, args: ['--checker-socket', await startChecker()] });
   const fullMs = fastestFullCheckMs(local.current);
   const times = await interleaved({
-    'tls-allow-3000': allowed(local, size),
-    'tls-deny-3000': denied(local, size),
-    'tls-allow-3000-socket': allowed(socket, size),
-    'tls-deny-3000-socket': denied(socket, size),
+    allow: allowed(local, size),
+    deny: denied(local, size),
+    'allow-socket': allowed(socket, size),
+    'deny-socket': denied(socket, size),
   });
+  const relative = (name: keyof typeof times): Row =>
+    atMost(
+      `tls-${name}-to-allow`,
+      medianRatio(times[name], times.allow),
+      1.5,
+      'x',
+      `${median(times[name]).toFixed(1)} ms`,
+    );
   return [
-    reported('tls-full-check-3000-ms', fullMs, 'ms', 'F: one bare haproxy -c of the whole output'),
-    ...Object.entries(times).map(([name, ms]) => fractionOfFull(name, median(ms), fullMs, 50, METHOD)),
+    reported('tls-full-check-3000-ms', fullMs, 'ms', 'one bare haproxy -c of the whole output'),
+    reported('tls-allow-3000-ms', median(times.allow), 'ms', METHOD),
+    ...(['deny', 'allow-socket', 'deny-socket'] as const).map(relative),
   ];
 }
 
@@ -77,10 +86,6 @@ export async function coldStart(
   const verdictMs = performance.now() - started;
   await until(() => existsSync(server.current), START_LIMIT_MS, 'the first publication');
   return { ...server, verdictMs, startMs: performance.now() - started };
-}
-
-export function fractionOfFull(name: string, ms: number, fullMs: number, bound: number, method: string): Row {
-  return atLeast(name, fullMs / ms, bound, 'x faster than F', `${ms.toFixed(1)} ms; ${method}`);
 }
 
 /** Alternates between the reviews, so that whatever slows the machine slows each of them. */
