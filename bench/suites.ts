@@ -85,6 +85,8 @@ const THROUGHPUT_ROWS = [
   'throughput-header-to-ingress',
 ];
 
+const INSTRUCTION_ROWS = ['ingress', 'compatible', 'route', 'tracing'].map((name) => `instructions-${name}`);
+
 const TRACING_ROWS = ['tracing-throughput', 'tracing-off-lines'];
 
 const FAILOVER_ROWS = ['failover-failed', 'failover-slow', 'failover-failed-open-connections'];
@@ -193,6 +195,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: THROUGHPUT_ROWS,
     isolated: true,
     run: async () => (await import('./throughput-rows.js')).throughputRows(THROUGHPUT_ROWS),
+  },
+  instructions: {
+    rows: INSTRUCTION_ROWS,
+    isolated: true,
+    run: async () => (await import('./instructions/rows.js')).instructionRows(INSTRUCTION_ROWS),
   },
   tracing: {
     rows: TRACING_ROWS,

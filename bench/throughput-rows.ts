@@ -27,7 +27,7 @@ const DEFAULTS = 'defaults\n  mode http\n  timeout connect 5s\n  timeout client 
 export const PODS = `global\n  nbthread 1\n${DEFAULTS}frontend pods\n  bind :${POD_PORT}
   http-request return status 200 content-type text/plain lf-string %[dst] if { path /v0/address }
   http-request return status 200\n`;
-const MINIMAL = `global\n  log stdout format raw local0\n${DEFAULTS}  log global\n  option httplog
+export const MINIMAL = `global\n  log stdout format raw local0\n${DEFAULTS}  log global\n  option httplog
 listen proxy\n  bind :${HTTP_PORT}\n`;
 
 type LoadName = 'minimal' | 'small' | 'large' | 'ingress' | 'metrics' | 'route' | 'header' | 'fewHeaders';
@@ -181,7 +181,7 @@ function loads(size: number): Record<LoadName, Load> {
 }
 
 /** The minimal proxy gets as many Pods as the active hosts have, because more connections cost more in any proxy. */
-function podLines(output: string): string {
+export function podLines(output: string): string {
   const addresses = new Set(readFileSync(join(output, 'haproxy.cfg'), 'utf8').match(/\b10(\.\d+){3}:\d+/g));
   return [...addresses].map((address) => `  server ${address} ${address}\n`).join('');
 }
