@@ -12,6 +12,7 @@ const REQUESTS = Number(process.env['FAST_PATH_REQUESTS'] ?? 200);
 const WITHOUT_SHORTCUTS: [RegExp, string][] = [
   [/^.*set-var\(txn\.path\) path,.*$/gm, ''],
   [/(del-header .*?)(?: if)? \{ req\.hdr_names .*\}/g, '$1'],
+  [/!is_marked finds_prefix \|\| /g, ''],
   [/^.*allow if !has_weights.*$/gm, ''],
   [/(set-var-fmt\(req\.summary\) .*) if undecided.*/g, '$1'],
   [/^.*set-var-fmt\(req\.list\).*$/gm, ''],
@@ -34,7 +35,10 @@ const to = (name: string, value: string, match: object = {}, type = 'PathPrefix'
 
 const OBJECTS = [
   ingress('shop', 'web', {
-    rules: [rule('a.test', ['Prefix', '/', 'root'], ['Prefix', '/admin', 'admin'], ['Exact', '/a/b', 'exact'])],
+    rules: [
+      rule('a.test', ['Prefix', '/', 'root'], ['Prefix', '/admin', 'admin'], ['Exact', '/a/b', 'exact']),
+      rule('b.test', ['Prefix', '/a', 'root']),
+    ],
   }),
   gatewayClass,
   gateway('shop', 'edge'),

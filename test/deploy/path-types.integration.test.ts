@@ -16,8 +16,9 @@ describe('a string prefix', () => {
       expect(await cluster.admit(added)).toContain('a/main loses a.test/admin (string-prefix)');
       const { commands, reload } = planBetween(before, await cluster.files(), '3.4');
       expect(reload).toBeUndefined();
-      // The redirect comes first, or /docs would reach the Service for a moment.
+      // The marker and the redirect come first, or /docs would reach the Service for a moment.
       expect(commands.filter(({ verb }) => verb === 'add map').map(({ words }) => words?.join(' '))).toEqual([
+        '!a.test !',
         '=a.test/docs add-slash',
         'a.test/admin a_added_web_80',
         'a.test/docs/ a_added_web_80',

@@ -20,6 +20,8 @@ declare module '../common/cells.js' {
     alias: { host: string; rank: Rank; redirect: boolean };
     /** The claims to write the regular expressions of a host, by "HOST" and by "NAMESPACE HOST". */
     'regex-host': Rank;
+    /** The claims to write the marker of a site, by host. */
+    marker: Rank;
     [ingressesOfHost: `ingresses of ${string}`]: Rank;
 
     /** By "namespace/name". */

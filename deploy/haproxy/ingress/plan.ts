@@ -17,6 +17,7 @@ import { warnAboutHeaderSize } from './header-size.js';
 import { readAliases } from './host-aliases.js';
 import { hasWholeHost, mayServe, permittedRules } from './host-ownership.js';
 import { withImplicitDefault } from './implicit-default.js';
+import { claimMarker, hasExactEntry } from './marked-sites.js';
 import { defaultHosts } from './route-patterns.js';
 import { readRules } from './rules.js';
 import { publishServerSnippet } from './server-snippets.js';
@@ -53,7 +54,9 @@ export function publishIngress(instance: IngressInstance): void {
   publishClientAuth(instance, settings, { hosts: namedHosts, aliases: aliasNames, rank });
   publishServerSnippet(instance, settings, rules, rank);
 
+  const marked = new Set<string>();
   for (const { host, routes } of [...hosts, ...challenges]) {
+    if (routes.some(hasExactEntry)) marked.add(host);
     for (const route of routes) {
       shared.publish('route', routeKey(host, route), rank, { rank, title: `route ${host}${route.path}` });
     }
@@ -89,6 +92,8 @@ export function publishIngress(instance: IngressInstance): void {
     shared.publish('regex-host', host, rank, { rank, title: null });
     shared.publish('regex-host', `${instance.renderSubject.namespace} ${host}`, rank, { rank, title: null });
     plan.regex = true;
+    marked.add(host);
   }
+  for (const host of marked) claimMarker(instance, host, rank);
   shared.publish('plan', objectKey(instance), plan);
 }

@@ -69,7 +69,7 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
     hosts: [...hosts].map(([host, routes]) => ({ host, routes })),
   });
   if (settings.appRoot && !settings.canary) addRootRoutes(read);
-  if (!settings.canary) checkPathsLength(read);
+  if (!settings.canary) checkPathsLength(read, Boolean(settings.useRegex || settings.rewriteTarget));
   return read;
 }
 
