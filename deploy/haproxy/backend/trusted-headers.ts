@@ -3,6 +3,7 @@
 import { type SafeText, text, unique } from 'rendergate';
 import type { ExtraContext } from '../common/settings.js';
 import type { HeaderChange } from './model.js';
+import { join } from './words.js';
 
 /** They describe a connection or a body, so they cannot move from one message to another. */
 export const FRAMING_HEADERS = [
@@ -47,6 +48,8 @@ export const INVALID = {
 };
 /** PCRE compiles an expression to at most 64 kB. */
 const MAX_PATTERN_LENGTH = 4000;
+/** HAProxy 3.4 does not cache the results of an ACL with fewer patterns. */
+const MIN_CACHED_PATTERNS = 5;
 
 /** For all routes. A trusted proxy keeps its forwarded headers, unless they have a spelling that no proxy writes. */
 export function frontendRemovals(extraContext: ExtraContext, fromTrustedProxy: boolean): Removal[] {
@@ -81,9 +84,17 @@ export function removals(names: Names[], kept: string[]): Removal[] {
     const matches = new RegExp(`^${pattern}`);
     const exceptions = unique(kept.map((name) => name.toLowerCase()).filter((name) => matches.test(name)));
     const unless = exceptions.map((name) => `(?!${name.replace(/[^\w-]/g, '\\$&')}$)`).join('');
-    const hints = unique(group.map(({ hint }) => hint)).join('|');
+    const hints = cachedPatterns(unique(group.map(({ hint }) => hint)));
     return { action: text`del-header ${`^${unless}${pattern}`} -m reg`, acl: text`{ req.hdr_names -m reg ${hints} }` };
   });
+}
+
+/** Clients repeat their lists of header names, so the alternatives become as many patterns as HAProxy's cache needs. */
+function cachedPatterns(alternatives: string[]): SafeText {
+  const count = alternatives.length < MIN_CACHED_PATTERNS ? 1 : MIN_CACHED_PATTERNS;
+  const patternAt = (at: number): string => alternatives.filter((_, index) => index % count === at).join('|');
+  const patterns = Array.from({ length: count }, (_, at) => text`${patternAt(at)}`);
+  return join(patterns, text` `);
 }
 
 /** CGI servers do not tell the separators in a name apart. HAProxy has names in lower case. */
