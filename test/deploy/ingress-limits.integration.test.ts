@@ -149,6 +149,24 @@ describe('an Ingress stays served', () => {
     });
   });
 
+  it('with a canary whose Services form more than 250 pairs with its own', async () => {
+    const canaryOn = (count: number): object => {
+      const paths = pathsTo(count, (index) => `next-${Math.floor(index / 25)}`);
+      return ingress('a', 'canary', onHost(paths), { canary: 'true', 'canary-weight': '10' });
+    };
+    const web = ingress('a', 'web', onHost(pathsTo(500, (index) => `web-${index % 25}`)));
+    const services = times(25, (index) => [`web-${index}`, `next-${index}`]).flat();
+    const objects = [ingressClass, web, ...services.flatMap((name) => service('a', name, 8000))];
+    await withCheckedCluster(objects, async (cluster) => {
+      const canaryBackends = async (): Promise<number | undefined> =>
+        (await cluster.file('haproxy.cfg')).match(/^backend .*_canary-/gm)?.length;
+      expect(await cluster.admit(canaryOn(250))).not.toContain('pairs');
+      expect(await canaryBackends()).toBe(250);
+      expect(await cluster.admit(canaryOn(500))).toContain('more than 250 pairs of a Service and a canary Service');
+      expect(await canaryBackends()).toBe(250);
+    });
+  });
+
   it('when a canary without a backend would add a rule for each of its 4,000 long paths', async () => {
     const canary = ingress('a', 'canary', onHost([['Prefix', '/1', 'next']]), {
       canary: 'true',

@@ -15,6 +15,7 @@ import { isRedirectTarget } from '../features/rewrites/rewrite-target.js';
 import { addToPolicy, objectPolicyOf } from '../policy/from-features.js';
 import type { BackendDraft } from './backend-draft.js';
 import { canaryBackends } from './canary-backends.js';
+import { canaryLimit } from './canary-limit.js';
 import { joinedCanaries } from './canary-servers.js';
 import { canariesOf, hasCanary } from './canary.js';
 import { ingressPlanOf } from './claims.js';
@@ -94,6 +95,7 @@ function draftsOf(
   const toHttps = httpsRedirects(instance, plan, annotated);
   const clientAuth = clientAuthRules(instance, annotated);
   const withCanary = hasCanary(instance, plan);
+  const withinLimit = canaryLimit(instance);
   const fallback = defaultBackendOf(instance, annotated);
   const errorPages = errorPagesUpstream(instance, annotated, fallback);
   if (errorPages) budget.add(errorPages);
@@ -109,7 +111,7 @@ function draftsOf(
       : sharedBalancing(instance, annotated, ref, plan.rank);
     const { upstream, marker } = upstreamOrDefault(budget.reader(), ref, settings, solver ? undefined : fallback);
     const candidates = withCanary || usesCaptures(settings) ? routesTo(instance, plan, index) : [];
-    const found = withCanary ? canariesOf(budget.reader(), plan, candidates, settings) : [];
+    const found = withCanary ? withinLimit(ref, canariesOf(budget.reader(), plan, candidates, settings)) : [];
     const joins = found.length > 0 && !instance.extraContext.canaryBackends;
     const canaries = joins ? joinedCanaries(found, upstream.servers) : found;
     const routes = joins || usesCaptures(settings) ? candidates : [];
