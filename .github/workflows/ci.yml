@@ -21,7 +21,7 @@ jobs:
           - demo test
           - integration
           - e2e rate
-          - conformance package traffic-2.6
+          - conformance package traffic-2.6 instructions
           - isolation access differential fuzz
     runs-on: ubuntu-24.04
     container:

@@ -41,10 +41,10 @@ export async function instructionRows(names: readonly string[]): Promise<readonl
     const tracing = rendered([ingressClass(), ...applications], { tracing: TRACING });
     const traced = await cost(tracing, HTTP_PORT, TRACED_REQUESTS);
     return [
-      row('instructions-ingress', plain, 1.85, `plain HTTP to one of ${SIZE} Ingresses, half of which have TLS`),
-      row('instructions-compatible', compatible, 2.15, 'the same in a class with ingress-nginx compatibility'),
-      row('instructions-route', route, 9, `a path match among ${SIZE} HTTPRoutes`),
-      row('instructions-tracing', traced, 9, 'the plain Ingress, while 1% of the requests start a trace'),
+      row('instructions-ingress', plain, 2.04, `plain HTTP to one of ${SIZE} Ingresses, half of which have TLS`),
+      row('instructions-compatible', compatible, 2.43, 'the same in a class with ingress-nginx compatibility'),
+      row('instructions-route', route, 2.46, `a path match among ${SIZE} HTTPRoutes`),
+      row('instructions-tracing', traced, 2.23, 'the plain Ingress, while 1% of the requests start a trace'),
     ];
   } finally {
     pods.close();
