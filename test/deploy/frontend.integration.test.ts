@@ -68,7 +68,7 @@ describe('with a compatible class', () => {
     const [first, second] = [(await ask(host, { headers })).seen?.headers, (await ask(host)).seen?.headers];
     expect(first).toMatchObject({ 'x-scheme': 'http', 'x-forwarded-scheme': 'http' });
     expect([first?.['proxy'], first?.['x_scheme']]).toEqual([undefined, undefined]);
-    expect(first?.['x-request-id']).toMatch(/^[0-9a-f]{32}$/);
+    expect(first?.['x-request-id']).toMatch(/^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$/);
     expect(second?.['x-request-id']).not.toBe(first?.['x-request-id']);
     expect((await ask(host, { headers: { 'x-request-id': 'a, b' } })).seen?.headers['x-request-id']).toBe('a, b');
   });
