@@ -13,7 +13,10 @@ const onHost = (name: string, host: string, path: Path, annotations: object = {}
   ingress('shop', name, { rules: [rule(host, path)] }, annotations);
 
 const snippets = {
-  'extra-frontend': { template: 'http-request deny deny_status 410 if { req.hdr(x-refuse) -m str frontend }' },
+  'extra-frontend': {
+    template: `http-request deny deny_status 410 if { req.hdr(x-refuse) -m str frontend }
+http-request set-var(txn.backend) str(shop_closed_web_80) if { req.hdr(x-choose) -m found }`,
+  },
   'extra-backend': { template: 'http-request deny deny_status 429 if { req.hdr(x-refuse) -m str backend }' },
   // These lines follow the lookup.
   'connection-share': {
@@ -51,6 +54,10 @@ it.each([
 it('the access rules apply', async () => {
   expect(await ask({ host: 'closed.test' })).toMatchObject({ status: 403 });
   expect(await ask({ host: 'closed.test', from: '127.0.0.3' })).toMatchObject({ status: 200 });
+});
+
+it("a backend that the operator's lines have chosen stays", async () => {
+  expect(await ask({ host: 'open.test', headers: { 'x-choose': '1' } })).toMatchObject({ status: 403 });
 });
 
 it('the canary is chosen', async () => {
