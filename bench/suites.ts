@@ -334,6 +334,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: ['pin-on-demand-30000-to-300', 'pin-on-demand-30000-us'],
     run: async () => (await import('./store-rows.js')).storeRows(),
   },
+  'proxy-start': {
+    rows: ['proxy-ready-to-0.3'],
+    run: async () => (await import('./node/proxy-start-rows.js')).proxyStartRows(),
+  },
   cluster: {
     rows: CLUSTER_ROWS,
     run: async () => (await import('./cluster-rows.js')).clusterRows(CLUSTER_ROWS),

@@ -17,7 +17,7 @@ export interface Answer {
   readonly from: string | undefined;
 }
 
-async function outputOf(child): Promise<string> {
+export async function outputOf(child): Promise<string> {
   child.stdin.end();
   const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (code !== 0) throw new Error(`${child.spawnargs.join(' ')} exited with ${code}:\n${stdout}${stderr}`);

@@ -15,8 +15,13 @@ export interface Machine {
   remove(): Promise<void>;
 }
 
+/** Where prepare.sh unpacks the container runtime. */
+const RUNTIME = '/var/cache/rendergate/programs/runtime';
+
 export function localMachine(directory: string, archives: readonly string[]): Machine {
-  const env = { PATH: process.env['PATH'], HOME: '/var/lib', KUBECONFIG: '/var/lib/kubeconfig' };
+  const programs = ['usr/bin', 'usr/sbin', 'coredns/bin'].map((folder) => join(RUNTIME, folder));
+  const PATH = [...programs, process.env['PATH'], '/usr/sbin'].join(':');
+  const env = { PATH, CNI_PATH: join(RUNTIME, 'usr/lib/cni'), HOME: '/var/lib', KUBECONFIG: '/var/lib/kubeconfig' };
   let [node, pid]: [ChildProcessWithoutNullStreams | undefined, string] = [undefined, ''];
   const client = (program, args) => spawn('nsenter', ['--target', pid, '--all', program, ...args], { env });
   const cutPower = async () => {
@@ -28,7 +33,7 @@ export function localMachine(directory: string, archives: readonly string[]): Ma
     client,
     shell: (script) => client('sh', ['-ec', script]),
     async start() {
-      node = spawn('bash', [join(PROJECT_ROOT, 'test/node/run-node.sh'), directory, ...archives]);
+      node = spawn('bash', [join(PROJECT_ROOT, 'test/node/run-node.sh'), directory, ...archives], { env });
       node.stderr.pipe(process.stderr);
       const [line] = await Promise.race([once(node.stdout, 'data'), once(node, 'exit')]);
       if (!Buffer.isBuffer(line)) throw new Error('the node did not start');

@@ -1,16 +1,14 @@
 // Usage: main.js [--kind] IMAGE_DIRECTORY [SCENARIO...]. See README.md.
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findAssets } from '../e2e/setup/assets.js';
-import { PROJECT_ROOT } from '../support/project.js';
 import { IMAGE, Installation, OWN } from './installation.js';
 import { kindMachine, localMachine } from './machines.js';
+import { RELEASE, releasedChart } from './release.js';
 import { CHART, SCENARIOS, WAIT } from './scenarios.js';
 
-const RELEASE = 'f4339e16';
 /** The default requests leave no room for the additional Pods of a rollout on two cores. */
 const VALUES = [
   `image.repository=${IMAGE},service.type=ClusterIP,haproxy.drainSeconds=8,server.drainSeconds=3`,
@@ -37,9 +35,7 @@ function deploy(chart: string, tag: string): Promise<string> {
 }
 
 async function installAndUpgrade(): Promise<string> {
-  const input = execFileSync('git', ['archive', RELEASE, 'deploy/chart'], { cwd: PROJECT_ROOT, maxBuffer: Infinity });
-  execFileSync('tar', ['-x'], { cwd: directory, input });
-  await deploy(join(directory, 'deploy/chart'), RELEASE);
+  await deploy(releasedChart(directory), RELEASE);
   await install.addTenants();
   const requests = await install.withoutLoss(async () => {
     await deploy(CHART, 'test');
