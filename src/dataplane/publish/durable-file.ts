@@ -1,6 +1,20 @@
-import { closeSync, fchmodSync, fstatSync, fsync, openSync, type Stats, writeFile, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  fchmodSync,
+  fstatSync,
+  fsync,
+  openSync,
+  statfsSync,
+  type Stats,
+  writeFile,
+  writeFileSync,
+} from 'node:fs';
 import { promisify } from 'node:util';
 import { SMALL_FILE_LENGTH } from '../../util/in-slices.js';
+import { inParallel } from './in-parallel.js';
+
+/** Linux's number for the file system of a Pod's memory volume. */
+const TMPFS = 0x01021994;
 
 const writeLarge = promisify(writeFile);
 const flush = promisify(fsync);
@@ -11,6 +25,8 @@ export async function writeNewFile(path: string, text: string, mode: number): Pr
   try {
     if (text.length > SMALL_FILE_LENGTH) await writeLarge(descriptor, text);
     else writeFileSync(descriptor, text);
+    const stats = fstatSync(descriptor);
+    if ((stats.mode & 0o777) === mode) return stats;
     fchmodSync(descriptor, mode);
     return fstatSync(descriptor);
   } finally {
@@ -18,12 +34,15 @@ export async function writeNewFile(path: string, text: string, mode: number): Pr
   }
 }
 
-/** Makes the names in a directory (created, renamed, removed) survive a power loss. */
-export function syncDirectory(path: string): Promise<void> {
-  return syncFile(path);
+/**
+ * Makes the content of files, and the names in directories, survive a power loss. All paths are on one file system.
+ * Syncing them together flushes their shared metadata once.
+ */
+export async function syncToDisk(paths: readonly [string, ...string[]]): Promise<void> {
+  if (statfsSync(paths[0]).type !== TMPFS) await inParallel(paths, syncOne);
 }
 
-export async function syncFile(path: string): Promise<void> {
+async function syncOne(path: string): Promise<void> {
   const descriptor = openSync(path, 'r');
   try {
     await flush(descriptor);

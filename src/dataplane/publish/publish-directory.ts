@@ -1,9 +1,10 @@
-import { lstat, readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
+import { existsSync, lstatSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { lstat, readdir, rename, rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import type { Logger } from 'pino';
 import { makeFolder } from '../../util/make-folder.js';
 import { systemErrorCode } from '../../util/system-error.js';
-import { syncDirectory } from './durable-file.js';
+import { syncToDisk } from './durable-file.js';
 import type { FileChange } from './file-change.js';
 import type { Publication } from './publication.js';
 import { pinnedReleases } from './release-pins.js';
@@ -14,6 +15,10 @@ import { SparePool } from './spare-pool.js';
 export interface PublisherOptions {
   readonly directory: string;
   readonly log?: Logger;
+  /** Nobody waits for a publication, so no spares are made in advance. */
+  readonly isBackground?: boolean;
+  /** Files that its current release has too are linked instead of written. Results then have no `changes`. */
+  readonly twin?: DirectoryPublisher | undefined;
 }
 
 export interface Published {
@@ -28,6 +33,11 @@ export interface Publisher {
    * the switch, it rejects with PublishError and `current` is unchanged.
    */
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<Published>;
+  /**
+   * Removes expired releases and prepares spares. Call it once the last publication is in use, or the next one has to do
+   * that first. Never rejects.
+   */
+  tidy(): Promise<void>;
   /** The path of the release that `current` points to, if any. */
   current(): Promise<string | undefined>;
 }
@@ -43,7 +53,7 @@ export class PublishError extends Error {
  * any point, `current` is a complete release. Partial work has a hidden name and is removed at the next start. Only one
  * publisher may use the directory at a time.
  */
-export function createPublisher(options: PublisherOptions): Publisher {
+export function createPublisher(options: PublisherOptions): DirectoryPublisher {
   return new DirectoryPublisher(options);
 }
 
@@ -55,7 +65,11 @@ const NEXT_LINK = '.current-new';
 /** Including the current one. A process may still be reading an earlier release. */
 const KEPT_RELEASES = 3;
 
-class DirectoryPublisher implements Publisher {
+/**
+ * On the way to the switch, calls that only touch a name are synchronous. A round trip to the thread pool takes many times
+ * as long as such a call.
+ */
+export class DirectoryPublisher implements Publisher {
   readonly #directory: string;
   readonly #releases: string;
   readonly #spares: SparePool;
@@ -65,28 +79,28 @@ class DirectoryPublisher implements Publisher {
   /** The files of the current release, if this process wrote it. */
   #manifest = new ReleaseManifest();
   #queue: Promise<unknown> = Promise.resolve();
+  /** The last publication, until it has been tidied up after. */
+  #untidy: { readonly signal: AbortSignal | undefined } | undefined;
 
-  constructor({ directory, log }: PublisherOptions) {
-    this.#directory = resolve(directory);
+  constructor(private readonly options: PublisherOptions) {
+    this.#directory = resolve(options.directory);
     this.#releases = join(this.#directory, 'releases');
     this.#spares = new SparePool(join(this.#directory, SPARES), KEPT_RELEASES);
-    this.#log = log;
+    this.#log = options.log;
   }
 
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<Published> {
-    const result = this.#queue.then(() => this.#publishReporting(publication, occurrence, signal));
-    // Only the next publication waits for the spares.
-    this.#queue = result.then(() => this.#fillSpares(signal)).catch(() => undefined);
+    const result = this.tidy().then(() => this.#publishReporting(publication, occurrence, signal));
+    this.#queue = result.catch(() => undefined);
     return result;
   }
 
-  async current(): Promise<string | undefined> {
-    try {
-      const path = resolve(this.#directory, await readlink(join(this.#directory, 'current')));
-      return (await lstat(path)).isDirectory() ? path : undefined;
-    } catch {
-      return undefined;
-    }
+  tidy(): Promise<void> {
+    return (this.#queue = this.#queue.then(() => this.#tidy()));
+  }
+
+  current(): Promise<string | undefined> {
+    return Promise.resolve(currentRelease(this.#directory));
   }
 
   async #publishReporting(
@@ -108,15 +122,26 @@ class DirectoryPublisher implements Publisher {
     const current = await this.current();
     if (current === undefined || current !== this.#manifest.path) this.#order = undefined;
     const order = (this.#order ??= await this.#prepare());
-    const name = await this.#freeName(occurrence);
+    const name = this.#freeName(occurrence);
     const path = join(this.#releases, name);
     const plan = this.#manifest.plan(await publication.list(this.#manifest.version));
     const { written, changes } = await this.#write(path, publication, plan);
     await orRemove(path, () => this.#switchTo(name, signal));
     this.#manifest.commit(path, plan, written);
     await this.#spares.published(path, this.#manifest, plan, written).catch((error: unknown) => this.#noSpare(error));
-    this.#order = await this.#tidy([...order, name]);
+    this.#order = [...order, name];
+    this.#untidy = { signal };
     return { path, changes };
+  }
+
+  async #tidy(): Promise<void> {
+    const last = this.#untidy;
+    this.#untidy = undefined;
+    // The directory may have been removed or replaced since. The next publication then starts over.
+    if (last === undefined || this.#order === undefined || currentRelease(this.#directory) !== this.#manifest.path)
+      return;
+    this.#order = await this.#expire(this.#order);
+    if (this.options.isBackground !== true) await this.#fillSpares(last.signal);
   }
 
   async #fillSpares(signal: AbortSignal | undefined): Promise<void> {
@@ -135,39 +160,45 @@ class DirectoryPublisher implements Publisher {
   /** The release gets its final name only when it is complete. */
   async #write(path: string, publication: Publication, plan: ReleasePlan): Promise<WrittenRelease> {
     const staged = join(this.#releases, STAGED + basename(path));
-    await rm(staged, { recursive: true, force: true });
+    if (existsSync(staged)) await rm(staged, { recursive: true, force: true });
+    const twin = this.options.twin === undefined ? undefined : this.options.twin.#manifest;
     return orRemove(staged, async () => {
-      const release = await writeRelease(staged, { publication, plan, current: this.#manifest, spares: this.#spares });
-      await rename(staged, path);
+      const release = await writeRelease(staged, {
+        publication,
+        plan,
+        current: this.#manifest,
+        spares: this.#spares,
+        twin,
+      });
+      renameSync(staged, path);
       return release;
     });
   }
 
   /** An earlier process may have used the same occurrence name. */
-  async #freeName(occurrence: string): Promise<string> {
+  #freeName(occurrence: string): string {
     let name = occurrence;
-    const taken = (): Promise<unknown> => lstat(join(this.#releases, name)).catch(ignoreMissing);
-    for (let count = 2; (await taken()) !== undefined; count++) name = `${occurrence}.${count}`;
+    const isTaken = (): boolean => lstatSync(join(this.#releases, name), { throwIfNoEntry: false }) !== undefined;
+    for (let count = 2; isTaken(); count++) name = `${occurrence}.${count}`;
     return name;
   }
 
   async #switchTo(name: string, signal: AbortSignal | undefined): Promise<void> {
-    await syncDirectory(this.#releases);
+    await syncToDisk([this.#releases]);
+    if (signal?.aborted === true) throw new Withdrawn();
     const next = join(this.#directory, NEXT_LINK);
-    await rm(next, { force: true });
-    await symlink(join('releases', name), next);
-    await orRemove(next, () => {
-      if (signal?.aborted === true) throw new Withdrawn();
-      return rename(next, join(this.#directory, 'current'));
-    });
+    rmSync(next, { force: true });
+    symlinkSync(join('releases', name), next);
+    await orRemove(next, () => renameSync(next, join(this.#directory, 'current')));
   }
 
   /** The release is already in use, so this must not fail. An error is logged, and the next publication tries again. */
-  async #tidy(order: readonly string[]): Promise<readonly string[]> {
+  async #expire(order: readonly string[]): Promise<readonly string[]> {
     const old = order.slice(0, -KEPT_RELEASES);
     const kept = order.slice(-KEPT_RELEASES);
     try {
-      await syncDirectory(this.#directory);
+      // Until the switch is on disk, a power cut can bring back the previous `current`.
+      await syncToDisk([this.#directory]);
       const pins = await pinnedReleases(this.#directory);
       const pinned: string[] = [];
       for (const name of old) {
@@ -232,6 +263,15 @@ class Withdrawn extends Error {
   override readonly message = 'it was withdrawn';
 }
 
+function currentRelease(directory: string): string | undefined {
+  try {
+    const path = resolve(directory, readlinkSync(join(directory, 'current')));
+    return lstatSync(path).isDirectory() ? path : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 function isLeftOver(name: string): boolean {
   return name.startsWith(STAGED) || name.startsWith(REMOVED);
 }
@@ -242,7 +282,7 @@ function faultOfOccurrence(occurrence: string): string | undefined {
 }
 
 /** Removes the path if the work fails. */
-async function orRemove<T>(path: string, work: () => Promise<T>): Promise<T> {
+async function orRemove<T>(path: string, work: () => Promise<T> | T): Promise<T> {
   try {
     return await work();
   } catch (error) {

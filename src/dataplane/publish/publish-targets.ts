@@ -14,6 +14,7 @@ export function withTargets(
   let unreported: readonly FileChange[] | undefined = [];
   return {
     current: () => directory.current(),
+    tidy: () => directory.tidy(),
     isIntact: async (signal) => {
       for (const target of targets) if (!(await target.isIntact(signal))) return false;
       return (await directory.current()) !== undefined;

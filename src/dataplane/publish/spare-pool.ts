@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { linkSync } from 'node:fs';
-import { lstat, mkdir, rename, rm } from 'node:fs/promises';
+import { linkSync, lstatSync, renameSync, rmdirSync, unlinkSync } from 'node:fs';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inSlices } from '../../util/in-slices.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { fingerprintOf, hasFingerprint } from './fingerprint.js';
-import { inParallel } from './in-parallel.js';
 import type { ReleaseManifest, ReleasePlan, WrittenFile } from './release-manifest.js';
 
 /** The subdirectories of a release or a spare. */
@@ -55,13 +54,13 @@ export class SparePool {
     const spare = this.#spares.shift();
     if (spare === undefined) return undefined;
     try {
-      if (!(await isIntact(spare)) || !(await this.#seemsIntact(current))) return undefined;
-      await moveSubdirectories(spare, target);
+      if (!isIntact(spare) || !this.#seemsIntact(current)) return undefined;
+      moveSubdirectories(spare, target);
     } finally {
-      await remove(spare.path);
+      if (!removeIfEmpty(spare.path)) await remove(spare.path);
     }
     markOutdated(spare, [...plan.removed, ...plan.changed.map(({ name }) => name)]);
-    await inParallel([...spare.outdated], (name) => remove(join(target, name)));
+    await inSlices([...spare.outdated], (name) => removeOutdated(join(target, name)));
     for (const path of spare.directories.keys()) if (!plan.directories.has(path)) await remove(join(target, path));
     return [...spare.outdated];
   }
@@ -81,7 +80,7 @@ export class SparePool {
     for (const copy of this.#releases.values())
       if (copy.outdated.size > current.files.size) this.#releases.delete(copy.path);
     const directories = [...plan.directories.keys()].filter((name) => name !== '');
-    this.#releases.set(path, await copyAt(path, directories, new Set()));
+    this.#releases.set(path, copyAt(path, directories, new Set()));
     this.#needsFill = isFirst;
   }
 
@@ -109,20 +108,20 @@ export class SparePool {
     this.#releases.delete(path);
     if (release === undefined || this.#spares.length >= this.capacity) return;
     const moved = { ...release, path: hidden };
-    if (await isIntact(moved))
+    if (isIntact(moved))
       await this.#add([...moved.directories.keys()], moved.outdated, (spare) => moveSubdirectories(moved, spare));
   }
 
   async #add(
     directories: readonly string[],
     outdated: Set<string>,
-    fill: (path: string) => Promise<void>,
+    fill: (path: string) => Promise<void> | void,
   ): Promise<void> {
     const path = join(this.directory, randomUUID());
     await mkdir(path, { recursive: true, mode: 0o700 });
     try {
       await fill(path);
-      this.#spares.push(await copyAt(path, directories, outdated));
+      this.#spares.push(copyAt(path, directories, outdated));
     } catch (error) {
       await remove(path);
       throw error;
@@ -130,13 +129,13 @@ export class SparePool {
   }
 
   /** Spares share their files with the current release. After any sign of an outside change, every file is verified. */
-  async #seemsIntact(current: ReleaseManifest): Promise<boolean> {
+  #seemsIntact(current: ReleaseManifest): boolean {
     const release = this.#releases.get(current.path ?? '');
     if (release === undefined) return false;
-    const files = current
-      .sample(SAMPLE)
-      .map(({ name, fingerprint }) => hasFingerprint(join(release.path, name), fingerprint));
-    return (await Promise.all([isIntact(release), ...files])).every(Boolean);
+    const files = current.sample(SAMPLE);
+    return (
+      isIntact(release) && files.every(({ name, fingerprint }) => hasFingerprint(join(release.path, name), fingerprint))
+    );
   }
 }
 
@@ -148,20 +147,35 @@ function markOutdated({ outdated }: Copy, names: readonly string[]): void {
   for (const name of names) if (isNested(name)) outdated.add(name);
 }
 
-async function copyAt(path: string, names: readonly string[], outdated: Set<string>): Promise<Copy> {
-  const directories = new Map<string, string>();
-  for (const name of names) directories.set(name, fingerprintOf(await lstat(join(path, name))));
+function copyAt(path: string, names: readonly string[], outdated: Set<string>): Copy {
+  const directories = new Map(names.map((name) => [name, fingerprintOf(lstatSync(join(path, name)))]));
   return { path, directories, outdated };
 }
 
-async function isIntact({ path, directories }: Copy): Promise<boolean> {
-  for (const [name, fingerprint] of directories)
-    if (!(await hasFingerprint(join(path, name), fingerprint))) return false;
-  return true;
+function isIntact({ path, directories }: Copy): boolean {
+  return [...directories].every(([name, fingerprint]) => hasFingerprint(join(path, name), fingerprint));
 }
 
-async function moveSubdirectories({ path, directories }: Copy, target: string): Promise<void> {
-  for (const name of directories.keys()) if (!isNested(name)) await rename(join(path, name), join(target, name));
+function moveSubdirectories({ path, directories }: Copy, target: string): void {
+  for (const name of directories.keys()) if (!isNested(name)) renameSync(join(path, name), join(target, name));
+}
+
+function removeIfEmpty(path: string): boolean {
+  try {
+    rmdirSync(path);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Usually a file. It can be missing or a directory, if the name was new or had another use. */
+function removeOutdated(path: string): Promise<void> | void {
+  try {
+    unlinkSync(path);
+  } catch (error) {
+    if (systemErrorCode(error) !== 'ENOENT') return remove(path);
+  }
 }
 
 async function remove(path: string): Promise<void> {

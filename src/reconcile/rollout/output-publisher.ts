@@ -79,16 +79,21 @@ export class OutputPublisher {
     const write = () => publisher.publish(publication, occurrence, term);
     try {
       const { path } = await (reloader?.publish?.(occurrence, write, term) ?? write());
+      const isFirst = this.#last === undefined;
       this.#last = { occurrence, digest, isCurrent: !term.aborted };
       this.#verifyLater(term);
       if (reloader === undefined && !term.aborted) this.#report(occurrence);
       const attempted = this.#reloads?.reload(occurrence, term);
+      // The spares of the first release would compete with the start of HAProxy.
+      void (isFirst && attempted !== undefined ? attempted.then(() => publisher.tidy()) : publisher.tidy());
       // Waiting for a reload or for followers would delay the next endpoint change.
       if (reloader?.isAsynchronous !== true || reloader.running === occurrence) await attempted;
       return { occurrence, path };
     } catch (error) {
       // The texts were lost with the render thread. That is no failure to publish, and the next thread renders them again.
       if (lost !== undefined) throw lost;
+      // The directory may have changed before another target failed.
+      void publisher.tidy();
       const problem = messageOf(error);
       if (!term.aborted) onEvent({ type: 'publishFailed', problem });
       return { problem };

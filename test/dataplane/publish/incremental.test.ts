@@ -64,6 +64,36 @@ describe('an output directory with many certificates', () => {
     expect(statSync(current('certs/70.pem')).nlink).toBe(1);
   });
 
+  it('removes expired releases and makes spares when it is asked to tidy up', async () => {
+    const releases = (): string[] => readdirSync(join(scratch.path, 'releases'));
+    await publish();
+    await publisher.tidy();
+    expect(statSync(current('certs/70.pem')).nlink).toBe(4);
+    for (let round = 0; round < 6; round++) await publish();
+    expect(releases()).toHaveLength(4);
+    await publisher.tidy();
+    expect(releases()).toHaveLength(3);
+    expectPublished();
+  });
+
+  it('makes no spares in advance in the background, and links the files that its twin has too', async () => {
+    const twin = createPublisher({ directory: scratch.folder('twin') });
+    await twin.publish(publicationOf(files()), 'release');
+    appendFileSync(join(scratch.path, 'twin/current/certs/1.pem'), 'edit');
+    texts.set('certs/2.pem', 'older').set('certs/own.pem', 'own');
+    publisher = createPublisher({ directory: scratch.path, isBackground: true, twin });
+    await publish();
+    await publisher.tidy();
+    expectPublished();
+    const links = ['70', '1', '2', 'own'].map((name) => statSync(current(`certs/${name}.pem`)).nlink);
+    expect(links).toEqual([2, 1, 1, 1]);
+    for (let round = 0; round < 6; round++) {
+      texts.set('certs/3.pem', String(round));
+      await twin.publish(publicationOf(files()), 'release');
+      await publish().then(expectPublished);
+    }
+  });
+
   it('keeps every release exact while names turn from files into directories and publications fail', async () => {
     const names = ['x', 'x/y', 'x/y/z', 'certs/d', 'certs/d/e', 'certs/1.pem', 'certs/2.pem'];
     const expected = new Map<string, object>();
@@ -93,6 +123,7 @@ describe('an output directory with many certificates', () => {
     expect(filesIn(path)).toEqual(before);
     rmSync(link);
     for (let round = 0; round < 3; round++) await publish().then(expectPublished);
+    await publisher.tidy();
     expect(readdirSync(join(scratch.path, 'releases'))).toHaveLength(3);
   });
 

@@ -45,7 +45,7 @@ function createPublisher(options: PublisherOptions): FilePublisher {
   const publisher = openPublisher(options);
   return {
     current: () => publisher.current(),
-    publish: (files, ...more) => publisher.publish(publicationOf(files), ...more),
+    publish: (files, ...more) => publisher.publish(publicationOf(files), ...more).finally(() => publisher.tidy()),
   };
 }
 
