@@ -54,12 +54,16 @@ export async function openPublishing(
   const target = { client, namespace: place, secret, log };
   const publisher = new SecretPublisher(target);
   const currentDigest = (): string | undefined => (observers.isCurrent() ? publisher.digest : undefined);
-  observers.eachTerm((term) => void sendHeartbeats(target, currentDigest, term));
+  const { watchStartingProxies } = await import('../../dataplane/follow/starting-proxies.js');
+  const proxies = followers && { client, namespace: followers.namespace ?? own, service: followers.name };
+  observers.eachTerm((term) => {
+    const demand = proxies && watchStartingProxies({ ...proxies, log }, term);
+    void sendHeartbeats(target, currentDigest, term, demand);
+  });
   const publishTo = [publisher];
   const published = () => publisher.index && { occurrence: publisher.index.occurrence, digest: publisher.index.digest };
-  if (followers === undefined) return { publishTo, reloader, published };
+  if (proxies === undefined) return { publishTo, reloader, published };
   const { Followers } = await import('../../dataplane/follow/followers.js');
-  const { namespace = own, name: service } = followers;
-  const asked = { followers: new Followers({ client, namespace, service }), published: () => publisher.digest };
+  const asked = { followers: new Followers(proxies), published: () => publisher.digest };
   return { publishTo, published, reloader: new FollowersReloader({ ...asked, onRunning: observers.onRunning, log }) };
 }

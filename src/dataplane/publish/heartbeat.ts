@@ -9,12 +9,21 @@ import type { SecretPublisherOptions } from './secret-publisher.js';
 export const HEARTBEAT_MS = 5_000;
 /** A leader that cannot vouch for its publication looks this often, so that the proxies learn at once when it can. */
 const RECHECK_MS = 200;
+/** The interval while a starting proxy waits for a heartbeat. */
+const AWAITED_MS = 250;
 
 export interface Heartbeat {
   /** By the leader's clock. */
   readonly time: number;
   /** Of the publication, if it has the current endpoints, and otherwise empty. Release 0.3 does not write it. */
   readonly digest: string | undefined;
+}
+
+/** Whether a proxy waits for a heartbeat. */
+export interface HeartbeatDemand {
+  readonly isAwaited: boolean;
+  /** Notified when one starts to wait. */
+  readonly changed: Notifier;
 }
 
 export interface HeartbeatSecret {
@@ -40,6 +49,7 @@ export function sendHeartbeats(
   { namespace, secret, log, ...options }: SecretPublisherOptions,
   currentDigest: () => string | undefined,
   term: AbortSignal,
+  demand: HeartbeatDemand = { isAwaited: false, changed: new Notifier() },
 ): Promise<void> {
   const client = honorRetryAfter(options.client);
   const name = heartbeatSecret(secret);
@@ -52,11 +62,12 @@ export function sendHeartbeats(
     await replaceSecret(client, secretOf(namespace, name, fields), term);
     sent = { digest, at: performance.now() };
     logged.clear('failure');
-    return digest === '' ? RECHECK_MS : HEARTBEAT_MS;
+    if (digest === '') return RECHECK_MS;
+    return demand.isAwaited ? AWAITED_MS : HEARTBEAT_MS;
   };
   const onError = (error: unknown): void => {
     const [problem, effect] = [messageOf(error), 'the proxies report that there is no leader'];
     if (logged.isNew('failure', problem)) log.warn({ secret: name, problem, effect }, 'cannot write the heartbeat');
   };
-  return runSyncLoop({ changed: new Notifier(), sync, onError }, term);
+  return runSyncLoop({ changed: demand.changed, sync, onError }, term);
 }
