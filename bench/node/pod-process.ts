@@ -15,7 +15,7 @@ function isReady({ status }: V1Pod): boolean {
 async function secondsUntilReady(client: ApiClient, name: string): Promise<number> {
   const template = (await client.json<V1Deployment>({ path: DEPLOYMENT })).spec?.template;
   const body = { ...template, metadata: { ...template?.metadata, name } };
-  const query = { watch: 'true', fieldSelector: `metadata.name=${name}` };
+  const query = { watch: 'true', resourceVersion: '0', fieldSelector: `metadata.name=${name}` };
   const events = await client.stream({ path: PODS, query }, LIMIT_MS);
   const started = performance.now();
   await client.json({ method: 'POST', path: PODS, body });

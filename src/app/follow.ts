@@ -1,15 +1,17 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import pino from 'pino';
 import { fallbackMarker } from '../dataplane/fallback/fallback-marker.js';
+import { FallbackFollower } from '../dataplane/fallback/fallback-follower.js';
 import { EndpointConfirmation } from '../dataplane/follow/endpoint-confirmation.js';
 import { FollowerProgress } from '../dataplane/follow/follower-progress.js';
+import { LeaderWatch } from '../dataplane/follow/leader-watch.js';
+import { OccurrenceFollower } from '../dataplane/follow/occurrence-follower.js';
 import { UNCONFIRMED } from '../dataplane/follow/without-pod-addresses.js';
 import type { OccurrenceIndex } from '../dataplane/publish/published-occurrence.js';
 import type { Publication } from '../dataplane/publish/publication.js';
 import { createPublisher } from '../dataplane/publish/publish-directory.js';
 import { type ReloadAttempt, ReloadLoop } from '../dataplane/reload/reload-loop.js';
 import type { HealthResult } from '../server/contract.js';
-import { startHealthServer } from '../server/https-server.js';
 import { MetricFactory } from '../server/metric-factory.js';
 import { createMetrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
@@ -42,9 +44,6 @@ export interface FollowOptions extends ReloadFlags {
 export async function follow(options: FollowOptions): Promise<void> {
   openFolder('--output', options.output);
   const log = pino({ level: options.logLevel, base: null });
-  const { OccurrenceFollower } = await import('../dataplane/follow/occurrence-follower.js');
-  const { FallbackFollower } = await import('../dataplane/fallback/fallback-follower.js');
-  const { LeaderWatch } = await import('../dataplane/follow/leader-watch.js');
   const { secret, once, output, confirmEndpoints, readyFile, reloadSocket } = options;
   const namespace = ownNamespace(options.namespace);
   let version: string | undefined;
@@ -54,11 +53,12 @@ export async function follow(options: FollowOptions): Promise<void> {
   const client = await apiClient(options);
   const closing = new AbortController();
   const progress = new FollowerProgress();
+  const marker = reloadSocket === undefined ? undefined : fallbackMarker(reloadSocket, log);
   const onAttempt = (attempt: ReloadAttempt): void => {
     progress.attempted(attempt);
     // If HAProxy has started from the fallback, the publication is at fault, and the Pod must serve all the same.
-    const hasWorked = attempt.problem === undefined || (reloadSocket && fallbackMarker(reloadSocket, log).exists());
-    if (readyFile !== undefined && hasWorked === true && !existsSync(readyFile)) writeFileSync(readyFile, '');
+    const hasWorked = attempt.problem === undefined || marker?.exists() === true;
+    if (readyFile !== undefined && hasWorked && !existsSync(readyFile)) writeFileSync(readyFile, '');
   };
   const reloads = reloader && new ReloadLoop(reloader, log, onAttempt);
   const publisher = createPublisher({ directory: output, log });
@@ -70,12 +70,13 @@ export async function follow(options: FollowOptions): Promise<void> {
     const { path } = await writing.finally(() => (progress.isWriting = false));
     log.debug({ path }, 'written');
     progress.written(index);
-    if (reloads === undefined) return onAttempt({ occurrence, problem: undefined });
-    const attempted = reloads.reload(occurrence, closing.signal);
+    if (reloads === undefined) onAttempt({ occurrence, problem: undefined });
+    const attempted = reloads?.reload(occurrence, closing.signal);
     // Readiness and --once wait for the first reload. Later ones must not delay the next endpoint change.
     if (follower.running === undefined) await attempted;
+    void publisher.tidy();
   };
-  // A sidecar goes on from what the init container has written. That container may be the first to run after a reboot.
+  // After a restart, it goes on from what it had written. An init container may be the first to run after a reboot.
   const written = once ? undefined : await publisher.current();
   const confirmation: EndpointConfirmation | undefined =
     confirmEndpoints === true
@@ -88,7 +89,7 @@ export async function follow(options: FollowOptions): Promise<void> {
       : undefined;
   const source = { client, namespace, secret, log };
   const follower = new OccurrenceFollower({ ...source, apply, confirmation });
-  const fallback = new FallbackFollower({ ...source, output, confirmEndpoints });
+  const fallback = new FallbackFollower({ ...source, output, confirmEndpoints, twin: publisher });
   const leader = new LeaderWatch({ ...source, onHeartbeat: (...heard) => confirmation?.heard(...heard) });
   const memory = watchFollowerMemory(log);
   const close = async (): Promise<void> => {
@@ -98,10 +99,10 @@ export async function follow(options: FollowOptions): Promise<void> {
     reloads?.reset();
     reloader?.close();
     await Promise.all([follower.close(), fallback.close(), leader.reflector.close()]);
-    await client.close();
+    await Promise.all([publisher.tidy(), client.close()]);
   };
   follower.start();
-  fallback.start();
+  fallback.startAfter(follower.taken, marker);
   if (!once || confirmation !== undefined) leader.reflector.start();
   log.info({ secret: `${namespace}/${secret}`, output, server: client.server }, 'following');
   if (once) return follower.taken.then(() => fallback.settled()).then(close);
@@ -115,6 +116,8 @@ export async function follow(options: FollowOptions): Promise<void> {
     () => leader.secondsSinceSeen,
   );
   metrics.addCondition('rendergate_proxy_stale', () => problem() !== undefined);
+  // Loaded while the first requests are under way.
+  const { startHealthServer } = await import('../server/https-server.js');
   const health = await orClose({ close }, () =>
     startHealthServer({
       host: options.host,

@@ -28,6 +28,7 @@ import {
   podSettings,
   probe,
   ROLLING,
+  STARTUP_PERIOD,
   STOP_FIRST,
   TOKEN_MOUNT,
   tokenVolume,
@@ -41,9 +42,16 @@ const MASTER = '/var/run/haproxy-master';
 const SOCKET = `${MASTER}/master.sock`;
 
 /** Its volume outlives the follower's container, so a restart does not wait for the API server to become Ready. */
-const READY_FILE = '/tmp/ready';
+const READY_FILE = `${PROXY_OUTPUT}/ready`;
 
-const STARTUP_PERIOD = 2;
+/**
+ * Passes when HAProxy has loaded and the follower has worked, because a rollout must not replace a working Pod before. With a
+ * startup probe in each container, the kubelet would take up to a second longer to act on the second result.
+ */
+const HAS_STARTED = `test -s ${SOCKET}.pid && test -e ${READY_FILE}`;
+
+/** Added to the time that HAProxy has for loading, because its container starts before the configuration has arrived. */
+const SECONDS_TO_FETCH = 600;
 
 /** In bytes or whole CPUs. Without an explicit divisor, two ways of applying the manifest would conflict. */
 function resourceVariable(name: string, resource: string): object {
@@ -98,20 +106,14 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
     ...(hostNetwork && { hostNetwork, dnsPolicy: 'ClusterFirstWithHostNet' }),
     securityContext: podSecurity(options.values),
     ...podSettings('haproxy', options.values),
-    // HAProxy cannot start without a configuration. This container exits when the first one has arrived.
-    initContainers: [follower('first-configuration', options, ['--once'])],
+    // An init container would add a second start of the follower, and the kubelet's delay in noticing its end.
     containers: [
       haproxyContainer(config, options),
       {
-        ...follower('follow', options, ['--reload-socket', SOCKET, ...reporting, ...interval]),
+        ...follower(options, ['--reload-socket', SOCKET, ...reporting, ...interval]),
         command: ['sh', '-c', chartFile('files/restart-follower.sh'), 'restart-follower', READY_FILE, ...PROGRAM],
         ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }],
         env: [resourceVariable('HAPROXY_MEMORY', 'limits.memory'), ...followerEnv],
-        // A rollout must not replace a working Pod before this one's follower has worked.
-        startupProbe: {
-          exec: { command: ['test', '-e', READY_FILE] },
-          ...{ periodSeconds: STARTUP_PERIOD, timeoutSeconds: 5, failureThreshold: startupAttempts(options.values) },
-        },
         // The follower runs as long as HAProxy, so that endpoints stay current while connections drain.
         lifecycle: { preStop: { sleep: { seconds: options.values.haproxy.drainSeconds } } },
       },
@@ -119,10 +121,6 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
     ],
     volumes: [memoryVolume('config'), memoryVolume('master'), memoryVolume('tmp'), tokenVolume(), ...extraVolumes],
   };
-}
-
-function startupAttempts({ haproxy }: InstallOptions['values']): number {
-  return Math.ceil(haproxy.startupTimeoutSeconds / STARTUP_PERIOD);
 }
 
 function haproxyContainer(config: RenderConfig, { haproxyImage, values }: InstallOptions): object {
@@ -145,12 +143,18 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
     env: [
       // The Pod keeps listening on its declared ports when the settings change. See deploy/haproxy/sockets/ports.ts.
       ...ports.map(([name, port]) => ({ name: `RENDERGATE_${name.toUpperCase()}_PORT`, value: String(port) })),
+      { name: 'RENDERGATE_AWAITS_OUTPUT', value: '1' },
       resourceVariable('HAPROXY_MEMORY', 'limits.memory'),
       resourceVariable('HAPROXY_CPU_REQUEST', 'requests.cpu'),
       resourceVariable('HAPROXY_CPU_LIMIT', 'limits.cpu'),
       ...values.haproxy.extraEnv,
     ],
-    startupProbe: probe('/healthz', 'status', STARTUP_PERIOD, startupAttempts(values)),
+    startupProbe: {
+      exec: { command: ['sh', '-c', HAS_STARTED] },
+      periodSeconds: STARTUP_PERIOD,
+      timeoutSeconds: 5,
+      failureThreshold: (SECONDS_TO_FETCH + values.haproxy.startupTimeoutSeconds) / STARTUP_PERIOD,
+    },
     readinessProbe: probe('/healthz', 'status', 5, 2),
     livenessProbe: probe('/healthz', 'status', 10, 6),
     lifecycle: { preStop: { exec: { command: ['sh', '-c', drain] } } },
@@ -164,11 +168,11 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
   };
 }
 
-function follower(name: string, { namespace, image, values }: InstallOptions, more: readonly string[]): object {
+function follower({ namespace, image, values }: InstallOptions, more: readonly string[]): object {
   const published = ['--namespace', publishedNamespace(namespace), '--secret', PUBLISHED_NAME];
   const confirm = values.haproxy.confirmEndpoints ? ['--confirm-endpoints'] : [];
   return {
-    name,
+    name: 'follow',
     ...imageFields(image, values),
     args: ['follow', '--kube', ...published, '--output', PROXY_OUTPUT, ...confirm, ...more, ...logArguments(values)],
     resources: values.haproxy.followerResources,

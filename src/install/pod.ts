@@ -95,6 +95,9 @@ export function gracePeriod(component: Component, values: Values): number {
   return grace;
 }
 
+/** The shortest that Kubernetes allows. Readiness is first probed as soon as the startup probe has passed. */
+export const STARTUP_PERIOD = 1;
+
 /** A probe over plain HTTP. */
 export function probe(path: string, port: string, periodSeconds: number, failureThreshold: number): object {
   return { httpGet: { path, port }, periodSeconds, timeoutSeconds: 5, failureThreshold };

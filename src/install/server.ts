@@ -27,6 +27,7 @@ import {
   podSettings,
   probe,
   ROLLING,
+  STARTUP_PERIOD,
   TOKEN_MOUNT,
   tokenVolume,
 } from './pod.js';
@@ -111,7 +112,7 @@ function container(config: RenderConfig, options: InstallOptions): object {
       { name: 'health', containerPort: HEALTH_PORT, protocol: 'TCP' },
     ],
     // The server listens before its first render, so startup takes seconds at any cluster size.
-    startupProbe: probe('/livez', 'health', 2, 60),
+    startupProbe: probe('/livez', 'health', STARTUP_PERIOD, 120 / STARTUP_PERIOD),
     readinessProbe: probe('/readyz', 'health', 5, 2),
     // Tolerant, because a restart loses the graph, and reviews then wait for a cold render.
     livenessProbe: probe('/livez', 'health', 10, 6),

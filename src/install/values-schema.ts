@@ -236,7 +236,7 @@ export const valuesSchema = z.strictObject({
       .min(10)
       .max(86_400)
       .default(1800)
-      .describe('How long a starting HAProxy may take to load its configuration.'),
+      .describe('How long a starting HAProxy may take to load its configuration, beyond ten minutes for fetching it.'),
     followerResources: resources
       .meta({ default: { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: '1Gi' } } })
       .describe('Requests and limits of the sidecar that fetches the configuration and reloads HAProxy.'),

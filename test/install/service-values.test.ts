@@ -53,8 +53,8 @@ describe('the values of the Services', () => {
     });
   });
 
-  it('set the log level of the server and both followers', () => {
-    expect(JSON.stringify(objects).match(/"--log-level","debug"/g)).toHaveLength(3);
+  it('set the log level of the server and the follower', () => {
+    expect(JSON.stringify(objects).match(/"--log-level","debug"/g)).toHaveLength(2);
   });
 
   it.each([

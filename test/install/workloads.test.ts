@@ -149,7 +149,7 @@ describe('the workloads', () => {
 
   it('what follows beside HAProxy looks where the server publishes', () => {
     const followers = containersOf('rendergate-haproxy').filter(({ args = [] }) => args[0] === 'follow');
-    expect(followers).toHaveLength(2);
+    expect(followers).toHaveLength(1);
     const [server] = podOf('rendergate').containers;
     expect(after(server, '--publish-secret')).toBe('gate-published/rendergate-published');
     for (const follower of followers)
@@ -174,7 +174,7 @@ describe('the workloads', () => {
     const withToken = containersOf('rendergate-haproxy').filter(({ volumeMounts }) =>
       volumeMounts.some(({ mountPath }) => mountPath === '/var/run/secrets/kubernetes.io/serviceaccount'),
     );
-    expect(withToken.map(({ name }) => name)).toEqual(['first-configuration', 'follow']);
+    expect(withToken.map(({ name }) => name)).toEqual(['follow']);
   });
 
   it.each([

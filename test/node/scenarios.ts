@@ -14,7 +14,7 @@ const namesOf = (pods): string[] => pods.map(({ metadata }) => metadata.name).so
 const isReady = ({ status }): boolean =>
   status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
 const containerOf = ({ status }, name) =>
-  [...status.initContainerStatuses, ...status.containerStatuses].find((one) => one.name === name);
+  [...(status.initContainerStatuses ?? []), ...status.containerStatuses].find((one) => one.name === name);
 const idOf = (container): string => container.containerID.replace('containerd://', '');
 const upgrade = (install, ...options) => install.helm('upgrade', 'rendergate', CHART, '--reuse-values', ...options);
 const rollBack = (install) => install.helm('rollback', 'rendergate', ...WAIT);

@@ -12,6 +12,8 @@ esac || {
 output=$1 socket=$2 pid= loading= status=1
 shift 2
 export RENDERGATE_MASTER_SOCKET="$socket"
+# A startup probe must not see the file of an earlier start.
+rm -f "$socket.pid"
 
 say() { echo "start-haproxy: $*" >&2; }
 
@@ -51,7 +53,21 @@ ln -sfn "$socket.config" "$output/starting" 2>/dev/null
 # rendergate sends no reload while this link exists, so it must also exist between two attempts.
 ln -sfn "$output/current" "$socket.next" || exit 1
 
+# In a Pod, the follower starts beside this script. It fetches the fallback when HAProxy runs, or when the marker asks for it.
+await_output() {
+  [ -e "$1" ] || say "waiting for $1"
+  case $1 in
+    "$output/current") until [ -e "$1" ]; do sleep 0.05; done ;;
+    *)
+      echo >"$socket.fallback"
+      tries=100
+      until [ -e "$1" ] || [ $((tries -= 1)) -lt 0 ]; do sleep 0.1; done
+      ;;
+  esac
+}
+
 for candidate in "$output/current" "$output/verified/current"; do
+  [ -z "$RENDERGATE_AWAITS_OUTPUT" ] || await_output "$candidate"
   release=$(cd -P "$candidate" 2>/dev/null && pwd) || {
     say "$candidate does not exist"
     continue

@@ -143,13 +143,18 @@ securityContext:
   {{- end }}
 {{- end }}
 
-{{/* Takes port, the paths live and ready, and optionally startupSeconds. */}}
+{{/* Takes port, the paths live and ready, and optionally startupSeconds and the shell command hasStarted. */}}
 {{- define "rendergate.probes" -}}
 startupProbe:
+  {{- if .hasStarted }}
+  exec:
+    command: [sh, -c, {{ quote .hasStarted }}]
+  {{- else }}
   httpGet: { path: {{ .live }}, port: {{ .port }} }
-  periodSeconds: 2
+  {{- end }}
+  periodSeconds: 1
   timeoutSeconds: 5
-  failureThreshold: {{ div (add (.startupSeconds | default 120) 1) 2 }}
+  failureThreshold: {{ .startupSeconds | default 120 }}
 readinessProbe:
   httpGet: { path: {{ .ready }}, port: {{ .port }} }
   periodSeconds: 5

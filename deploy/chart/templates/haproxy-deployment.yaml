@@ -2,7 +2,10 @@
 {{- $context := (include "rendergate.spec" . | fromJson).extraContext }}
 {{- $haproxy := dict "root" . "name" "rendergate-haproxy" "component" "haproxy" }}
 {{- $socket := "/var/run/haproxy-master/master.sock" }}
-{{- $follow := list "--reload-socket" $socket "--health-port" (toString .Install.ports.health) "--ready-file" "/tmp/ready" "--reload-interval" (toString .Values.haproxy.reloadIntervalSeconds) -}}
+{{- $ready := "/var/run/haproxy-config/ready" }}
+{{- /* HAProxy's container starts before the configuration has arrived. */}}
+{{- $startupSeconds := add 600 .Values.haproxy.startupTimeoutSeconds }}
+{{- $follow := list "--reload-socket" $socket "--health-port" (toString .Install.ports.health) "--ready-file" $ready "--reload-interval" (toString .Values.haproxy.reloadIntervalSeconds) -}}
 apiVersion: apps/v1
 kind: {{ .Values.haproxy.kind }}
 metadata:
@@ -16,9 +19,6 @@ spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
-      initContainers:
-        - name: first-configuration
-          {{- include "rendergate.follower" (dict "root" . "args" (list "--once")) | nindent 10 }}
       containers:
         - name: haproxy
           {{- include "rendergate.container" (dict "root" . "image" .Values.haproxy.image "resources" .Values.haproxy.resources) | nindent 10 }}
@@ -65,6 +65,7 @@ spec:
             {{- range $name, $port := $ports }}
             - { name: RENDERGATE_{{ upper $name }}_PORT, value: {{ quote $port }} }
             {{- end }}
+            - { name: RENDERGATE_AWAITS_OUTPUT, value: "1" }
             - name: HAPROXY_MEMORY
               valueFrom:
                 resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }
@@ -75,7 +76,9 @@ spec:
               valueFrom:
                 resourceFieldRef: { containerName: haproxy, resource: limits.cpu, divisor: "1" }
             {{- include "rendergate.items" (list .Values.haproxy.extraEnv 12) }}
-          {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" .Values.haproxy.startupTimeoutSeconds) | nindent 10 }}
+          # A rollout must not replace a working Pod before HAProxy has loaded and the follower has worked.
+          {{- $hasStarted := printf "test -s %s.pid && test -e %s" $socket $ready }}
+          {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" $startupSeconds "hasStarted" $hasStarted) | nindent 10 }}
           # Fail /readyz, and serve until load balancers have dropped this node.
           lifecycle:
             preStop:
@@ -93,7 +96,7 @@ spec:
             - |
               {{- .Files.Get "files/restart-follower.sh" | trim | nindent 14 }}
             - restart-follower
-            - /tmp/ready
+            - {{ $ready }}
             - node
             - /app/dist/bin/rendergate.js
           ports:
@@ -103,13 +106,6 @@ spec:
               valueFrom:
                 resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }
             {{- include "rendergate.items" (list .Values.haproxy.followerEnv 12) }}
-          # A rollout must not replace a working Pod before this one's follower has worked.
-          startupProbe:
-            exec:
-              command: [test, -e, /tmp/ready]
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: {{ div (add .Values.haproxy.startupTimeoutSeconds 1) 2 }}
           lifecycle:
             preStop:
               sleep: { seconds: {{ .Values.haproxy.drainSeconds }} }

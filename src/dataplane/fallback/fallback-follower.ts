@@ -5,8 +5,9 @@ import { followObject } from '../../cluster/watch/follow-object.js';
 import type { Reflector } from '../../cluster/watch/reflector.js';
 import { messageOf } from '../../util/system-error.js';
 import { OccurrenceFollower } from '../follow/occurrence-follower.js';
-import { createPublisher } from '../publish/publish-directory.js';
+import { createPublisher, type DirectoryPublisher } from '../publish/publish-directory.js';
 import { directoryStore } from './directory-store.js';
+import type { FallbackMarker } from './fallback-marker.js';
 import { fallbackDirectory, fallbackSecret } from './fallback.js';
 
 export interface FallbackFollowerOptions {
@@ -17,11 +18,14 @@ export interface FallbackFollowerOptions {
   readonly output: string;
   /** Leaves out the Pod addresses, which are those of the last full check. */
   readonly confirmEndpoints?: boolean | undefined;
+  /** The publisher of the main publication, whose files are mostly the same. */
+  readonly twin: DirectoryPublisher;
   readonly log: Logger;
 }
 
-/** A broken fallback must not hold up a Pod. The sidecar goes on fetching it. */
+/** A broken fallback must not hold up an init container. */
 const SETTLE_MS = 10_000;
+const MARKER_POLL_MS = 100;
 
 const NEVER_CONFIRMED = { decided: Promise.resolve(), isConfirmed: false, received: (): void => undefined };
 
@@ -31,6 +35,7 @@ export class FallbackFollower {
   readonly #index: Reflector;
   readonly #closing = new AbortController();
   #follower: OccurrenceFollower | undefined;
+  #waiting: NodeJS.Timeout | undefined;
   #work: Promise<void> = Promise.resolve();
   #settle: () => void = () => undefined;
   readonly #settled = new Promise<void>((resolve) => (this.#settle = resolve));
@@ -49,8 +54,15 @@ export class FallbackFollower {
     });
   }
 
-  start(): void {
-    this.#index.start();
+  /** Waits until HAProxy has started, so as not to compete with it, or until the marker says that it needs the fallback. */
+  startAfter(started: Promise<void>, marker: Pick<FallbackMarker, 'exists'> | undefined): void {
+    const start = (): void => {
+      if (this.#waiting === undefined) return;
+      this.#stopWaiting();
+      this.#index.start();
+    };
+    this.#waiting = setInterval(() => marker?.exists() === true && start(), MARKER_POLL_MS).unref();
+    void started.then(start);
   }
 
   /** Resolves when the fallback is on disk, is known not to exist, or takes too long. */
@@ -60,15 +72,26 @@ export class FallbackFollower {
 
   async close(): Promise<void> {
     this.#closing.abort();
+    this.#stopWaiting();
     await this.#index.close();
     await this.#work;
     await this.#follower?.close();
   }
 
+  #stopWaiting(): void {
+    clearInterval(this.#waiting);
+    this.#waiting = undefined;
+  }
+
   #follow(): void {
     if (this.#follower !== undefined) return;
-    const { client, namespace, secret, output } = this.options;
-    const publisher = createPublisher({ directory: fallbackDirectory(output), log: this.#log });
+    const { client, namespace, secret, output, twin } = this.options;
+    const publisher = createPublisher({
+      directory: fallbackDirectory(output),
+      log: this.#log,
+      isBackground: true,
+      twin,
+    });
     this.#follower = new OccurrenceFollower({
       client,
       namespace,
@@ -77,6 +100,7 @@ export class FallbackFollower {
       confirmation: this.options.confirmEndpoints === true ? NEVER_CONFIRMED : undefined,
       apply: async (publication, { occurrence }) => {
         await publisher.publish(publication, occurrence, this.#closing.signal);
+        await publisher.tidy();
         this.#settle();
       },
     });

@@ -7,7 +7,7 @@ export interface FallbackMarker {
   remove(): void;
 }
 
-/** start-haproxy.sh creates this file when it starts HAProxy from the fallback. A successful reload removes it. */
+/** start-haproxy.sh creates this file when it turns to the fallback. A successful reload removes it. */
 export function fallbackMarker(socket: string, log: Pick<Logger, 'warn'>): FallbackMarker {
   const path = `${socket}.fallback`;
   return {

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { ListedFile } from '../../render/protocol/outputs.js';
+import { inParallel } from '../publish/in-parallel.js';
 import { type Publication, publicationOf } from '../publish/publication.js';
 import { type OccurrenceIndex, parseFiles } from '../publish/published-occurrence.js';
 
@@ -83,7 +84,8 @@ async function cached<T>(
 ): Promise<T[]> {
   const wanted = new Set(parts);
   for (const digest of cache.keys()) if (!wanted.has(digest)) cache.delete(digest);
-  for (const digest of wanted) if (!cache.has(digest)) cache.set(digest, await load(digest));
+  const missing = [...wanted].filter((digest) => !cache.has(digest));
+  await inParallel(missing, async (digest) => void cache.set(digest, await load(digest)));
   return parts.map((digest) => cache.get(digest) as T);
 }
 

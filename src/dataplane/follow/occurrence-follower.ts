@@ -108,6 +108,7 @@ export class OccurrenceFollower {
   async #applyNewest(): Promise<void> {
     const { signal } = this.#closing;
     const { confirmation, apply } = this.options;
+    if (confirmation !== undefined && this.#running === undefined) await this.#fetchAhead();
     await confirmation?.decided;
     while (!signal.aborted && this.#wanted !== undefined) {
       // Read together: a confirmation does not hold for an earlier occurrence.
@@ -128,6 +129,11 @@ export class OccurrenceFollower {
         await this.#newer.wait(this.#backoff.next(), signal);
       }
     }
+  }
+
+  /** Uses the wait for the first heartbeat. A failure is reported when the occurrence is decoded again. */
+  async #fetchAhead(): Promise<void> {
+    if (this.#wanted !== undefined) await this.#decoder.decode(this.#wanted).catch(() => undefined);
   }
 
   #markApplied(index: OccurrenceIndex): void {

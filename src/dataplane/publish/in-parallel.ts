@@ -1,7 +1,7 @@
 /** Node runs file operations on four threads. Twice as many requests keep them busy. */
 const PARALLEL = 8;
 
-/** Runs file operations concurrently. Rejects with the first failure, after all started operations have ended. */
+/** Runs file operations or requests concurrently. Rejects with the first failure, after all started operations have ended. */
 export async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   const queue = items.values();
   const failures: unknown[] = [];

@@ -59,7 +59,9 @@ export function packPart(part: Buffer): Promise<Buffer> {
 
 /** Throws if the part does not have this digest. */
 export async function unpackPart(packed: Buffer, digest: string): Promise<Buffer> {
-  const part = await promisify(gunzip)(packed, { maxOutputLength: PART_BYTES.most }).catch(() => undefined);
+  // Each chunk is a round trip to the thread pool.
+  const options = { maxOutputLength: PART_BYTES.most, chunkSize: PART_BYTES.least };
+  const part = await promisify(gunzip)(packed, options).catch(() => undefined);
   if (part === undefined || (await digestOf(part)) !== digest)
     throw new Error(`the part ${digest.slice(0, 16)} does not match its digest in the index`);
   return part;
