@@ -1,4 +1,3 @@
-import { request } from 'node:http';
 import { connect } from 'node:net';
 import pino, { type Logger } from 'pino';
 import { parseDocument } from 'yaml';
@@ -15,12 +14,8 @@ import { installShutdown } from '../server/shutdown.js';
 export interface CheckerOptions {
   readonly socket: string;
   readonly config: string;
-  readonly probe: boolean;
   readonly logLevel: string;
 }
-
-/** A checker that is receiving a large file set on a busy node can take seconds to answer. */
-const PROBE_MS = 20_000;
 
 /**
  * Runs the checker in its own container (docs/internals/architecture.md#admission), so that a configuration which exploits
@@ -28,7 +23,6 @@ const PROBE_MS = 20_000;
  * configuration.
  */
 export async function checker(options: CheckerOptions): Promise<void> {
-  if (options.probe) return probe(options.socket);
   const log = pino({ level: options.logLevel, base: null });
   const settings = checkSettings(options.config, log);
   const runner = new LocalRunner({ settings, log: (message, fields) => log.warn(fields, message) });
@@ -80,20 +74,4 @@ function networkState(): Promise<'open' | 'closed'> {
     });
     socket.once('error', (error: NodeJS.ErrnoException) => resolve(error.code === 'EACCES' ? 'closed' : 'open'));
   });
-}
-
-/** For an exec probe: exit code 0 if a checker answers at the socket, else 1. */
-async function probe(socket: string): Promise<void> {
-  const signal = AbortSignal.timeout(PROBE_MS);
-  const status = await new Promise<number | undefined>((resolve) => {
-    const req = request({ socketPath: socket, path: '/healthz', agent: false, signal }, (res) => {
-      res.resume();
-      resolve(res.statusCode);
-    });
-    req.on('error', () => resolve(undefined));
-    req.end();
-  });
-  if (status === 200) return;
-  process.stderr.write(`error: no checker answers at ${socket}\n`);
-  process.exitCode = 1;
 }

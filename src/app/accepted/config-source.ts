@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { configFileOf } from '../../config/load-config.js';
 import { parseConfig } from '../../config/parse-config.js';
 import { memoryReader, readOrThrow, templateReader } from '../../config/read-files.js';

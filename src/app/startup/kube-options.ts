@@ -25,7 +25,7 @@ export function readsCluster({ kube, kubeconfig, context, as }: KubeOptions): bo
 export async function apiClient(options: KubeOptions): Promise<ApiClient> {
   const { kubeconfig, context, as: user, asGroup: groups, apiTimeout, requestTimeout = apiTimeout } = options;
   if (user === undefined && groups !== undefined) throw new UsageError('--as-group needs --as');
-  // Loaded only here: Kubernetes' client takes half a second and 130 MB, which a directory of manifests need not pay.
+  // Loaded only here, because a directory of manifests needs no HTTP client.
   const { ApiClient } = await import('../../cluster/client/api-client.js');
   const answerMs = requestTimeout === undefined ? undefined : requestTimeout * 1000;
   try {

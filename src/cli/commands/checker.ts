@@ -17,5 +17,8 @@ export function addCheckerCommand(root: Command): void {
     .requiredOption('--socket <path>', 'Unix socket to listen on; its owner and group can connect')
     .option('--probe', 'exit with code 0 if a checker responds on the socket (for container probes)', false)
     .addHelpText('after', EXAMPLES)
-    .action(async (options: CheckerOptions) => (await import('../../app/checker.js')).checker(options));
+    .action(async (options: CheckerOptions & { readonly probe: boolean }) => {
+      if (options.probe) await (await import('../../app/checker-probe.js')).probeChecker(options.socket);
+      else await (await import('../../app/checker.js')).checker(options);
+    });
 }

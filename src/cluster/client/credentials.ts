@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
-import type { RequestOptions } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
-import { KubeConfig } from '@kubernetes/client-node';
+import type { AuthProvider } from './auth-provider.js';
 import { type ExecCredential, runExecPlugin } from './exec-plugin.js';
 import type { ClusterAccess, UserEntry } from './kubeconfig.js';
+import { readPem } from './pem-source.js';
 import { messageOf } from '../../util/system-error.js';
 
 export type TlsSettings = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'servername' | 'rejectUnauthorized'>;
@@ -19,11 +19,11 @@ const REREAD_MS = 10_000;
 /** The current credentials of a kubeconfig user. Concurrent calls share one read, and so one run of a plugin. */
 export class CredentialSource {
   readonly #access: ClusterAccess;
-  readonly #config: KubeConfig;
   readonly #closing = new AbortController();
   #current: Credentials | undefined;
   #reading: Promise<Credentials> | undefined;
   #readAt = 0;
+  #provider: AuthProvider | undefined;
   #token: string | undefined;
   /** Reused until it expires or is rejected. */
   #issued: ExecCredential | undefined;
@@ -32,7 +32,6 @@ export class CredentialSource {
     // Credentials travel over plain HTTP only where the kubeconfig has opted out of TLS checks.
     const isPlain = new URL(cluster.server).protocol === 'http:' && cluster['insecure-skip-tls-verify'] !== true;
     this.#access = { cluster, user: isPlain ? {} : user };
-    this.#config = clientNodeConfig(this.#access);
     this.#token = this.#access.user.token;
   }
 
@@ -59,10 +58,9 @@ export class CredentialSource {
   }
 
   async #read(): Promise<Credentials> {
-    const options: RequestOptions = { headers: {} };
-    await this.#config.applyToHTTPSOptions(options);
-    const { ca, cert, key, servername, rejectUnauthorized } = options;
-    const authorization = bearer(await this.#readToken()) ?? authorizationOf(options);
+    const { ca, cert, key, servername, rejectUnauthorized } = tlsSettingsOf(this.#access);
+    const provided = await this.#askProvider();
+    const authorization = bearer(await this.#readToken()) ?? basic(this.#access.user) ?? provided;
     // As in kubectl, a plugin runs only for a user without other credentials.
     const issued = authorization === undefined && cert === undefined ? await this.#runPlugin() : {};
     const pair = issued.clientKeyData
@@ -77,6 +75,13 @@ export class CredentialSource {
     };
     this.#readAt = performance.now();
     return this.#current;
+  }
+
+  async #askProvider(): Promise<string | undefined> {
+    const { cluster, user } = this.#access;
+    if (user['auth-provider'] === undefined) return undefined;
+    this.#provider ??= (await import('./auth-provider.js')).openAuthProvider(cluster.server, user['auth-provider']);
+    return this.#provider();
   }
 
   async #runPlugin(): Promise<ExecCredential> {
@@ -100,39 +105,19 @@ export class CredentialSource {
   }
 }
 
-/** client-node reads certificates and handles basic authentication and auth providers, such as OIDC. */
-function clientNodeConfig({ cluster, user }: ClusterAccess): KubeConfig {
-  const config = new KubeConfig();
-  config.loadFromClusterAndUser(
-    {
-      name: 'cluster',
-      server: cluster.server,
-      skipTLSVerify: cluster['insecure-skip-tls-verify'] === true || cluster.server.startsWith('http:'),
-      ...withoutUnset({
-        caFile: cluster['certificate-authority'],
-        caData: cluster['certificate-authority-data'],
-        tlsServerName: cluster['tls-server-name'],
-      }),
-    },
-    {
-      name: 'user',
-      ...withoutUnset({
-        certFile: user['client-certificate'],
-        certData: user['client-certificate-data'],
-        keyFile: user['client-key'],
-        keyData: user['client-key-data'],
-        username: user.username,
-        password: user.password,
-        authProvider: user['auth-provider'],
-      }),
-    },
-  );
-  return config;
+function tlsSettingsOf({ cluster, user }: ClusterAccess): TlsSettings {
+  const skipsVerification = cluster['insecure-skip-tls-verify'] === true || cluster.server.startsWith('http:');
+  return withoutUnset({
+    ca: readPem(cluster['certificate-authority'], cluster['certificate-authority-data']),
+    cert: readPem(user['client-certificate'], user['client-certificate-data']),
+    key: readPem(user['client-key'], user['client-key-data']),
+    servername: cluster['tls-server-name'],
+    rejectUnauthorized: skipsVerification ? false : undefined,
+  });
 }
 
-function authorizationOf({ auth, headers }: RequestOptions): string | undefined {
-  if (typeof auth === 'string') return `Basic ${Buffer.from(auth).toString('base64')}`;
-  return (headers as Readonly<Record<string, string>>)['Authorization'];
+function basic({ username, password = '' }: UserEntry): string | undefined {
+  return username === undefined ? undefined : `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
 }
 
 function bearer(token: string | null | undefined): string | undefined {

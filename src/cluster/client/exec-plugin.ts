@@ -1,7 +1,7 @@
 import { execFile, type ExecFileException } from 'node:child_process';
-import { bufferFromFileOrString } from '@kubernetes/client-node';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ClusterEntry, ExecEntry } from './kubeconfig.js';
+import { readPem } from './pem-source.js';
 
 const OUTPUT = z.object({
   status: z
@@ -56,7 +56,7 @@ function execInfo({ apiVersion = `${GROUP}/v1beta1`, provideClusterInfo }: ExecE
   const { 'certificate-authority': file, extensions, ...fields } = entry;
   const cluster = {
     ...fields,
-    'certificate-authority-data': bufferFromFileOrString(file, entry['certificate-authority-data'])?.toString('base64'),
+    'certificate-authority-data': readPem(file, entry['certificate-authority-data'])?.toString('base64'),
     config: extensions?.find(({ name }) => name === `${GROUP}/exec`)?.['extension'] ?? null,
   };
   const spec = { interactive: false, ...(provideClusterInfo === true ? { cluster } : {}) };

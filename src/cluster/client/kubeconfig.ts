@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
 import { delimiter, dirname, join, resolve, sep } from 'node:path';
-import { KubeConfig } from '@kubernetes/client-node';
 import { load, type YAMLException } from 'js-yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import { messageOf, systemErrorCode } from '../../util/system-error.js';
 
 export interface KubeconfigOptions {
@@ -25,6 +25,9 @@ export type UserEntry = z.infer<typeof USER>;
 export type ExecEntry = z.infer<typeof EXEC>;
 
 const SERVICE_ACCOUNT_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token';
+const SERVICE_ACCOUNT_CA = '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt';
+/** An API server on one of these ports is taken to speak plain HTTP. */
+const PLAIN_PORTS = ['80', '8080', '8001'];
 
 /** Go programs write an unset field as null or as an empty string. */
 function optional<T>(schema: z.ZodType<T>): z.ZodOptional<z.ZodType<T | undefined>> {
@@ -174,15 +177,14 @@ function absolute(folder: string, path: string | undefined): string | undefined 
 }
 
 function serviceAccount(): ClusterAccess {
-  const config = new KubeConfig();
-  if (existsSync(SERVICE_ACCOUNT_TOKEN)) config.loadFromCluster();
-  const cluster = config.getCurrentCluster();
-  if (cluster === null)
+  if (!existsSync(SERVICE_ACCOUNT_TOKEN))
     throw new Error(
       'there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service account of a Pod; pass --kubeconfig FILE',
     );
+  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '' } = process.env;
+  const server = `${PLAIN_PORTS.includes(port) ? 'http' : 'https'}://${isIPv6(host) ? `[${host}]` : host}:${port}`;
   return {
-    cluster: { server: cluster.server, 'certificate-authority': cluster.caFile },
+    cluster: { server, 'certificate-authority': SERVICE_ACCOUNT_CA },
     user: { tokenFile: SERVICE_ACCOUNT_TOKEN },
   };
 }
