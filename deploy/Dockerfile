@@ -17,7 +17,7 @@ COPY src/ src/
 COPY web/ web/
 COPY deploy/haproxy/ deploy/haproxy/
 COPY deploy/frozen/ deploy/frozen/
-RUN npm run build
+RUN npm run build && node scripts/ship-compile-cache.mjs
 
 FROM --platform=$BUILDPLATFORM ${HAPROXY_IMAGE} AS accounts
 USER 0:0

@@ -3,6 +3,7 @@
 // that is imported only when it is needed, the bundle has nothing but `default`.)
 import { build } from 'esbuild';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { licensesOf } from './licenses.mjs';
 
@@ -14,8 +15,33 @@ const licenses = `${outdir}/THIRD-PARTY-LICENSES.txt`;
 const modified = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 const sources = readdirSync(`${dist}src`, { recursive: true }).map((path) => `${dist}src/${path}`);
 const crds = `${dist}../src/input/gateway/crd-schemas.json`;
-const inputs = [...sources, crds, `${dist}../package-lock.json`, fileURLToPath(import.meta.url)];
+const undici = fileURLToPath(new URL('undici-core.mjs', import.meta.url));
+const inputs = [...sources, crds, undici, `${dist}../package-lock.json`, fileURLToPath(import.meta.url)];
 if (Math.max(...inputs.map(modified)) < modified(licenses)) process.exit(0);
+
+// Express requires these when it is loaded, but only the playground uses them. Each is a file that is loaded on first use.
+const DEFERRED = ['iconv-lite', 'mime-types', 'qs'];
+const deferred = new Map(DEFERRED.map((name) => [createRequire(import.meta.url).resolve(name), name]));
+
+const lighterLibraries = {
+  name: 'lighter-libraries',
+  setup(bundler) {
+    // An import of these runs all their lazy getters. Those of node:http load Node's own copy of undici, for WebSocket.
+    bundler.onResolve({ filter: /^node:(http|util)$/ }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace: 'required' } : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({
+      contents: `module.exports = require('${path}');`,
+    }));
+    bundler.onResolve({ filter: /^undici$/ }, () => ({ path: undici }));
+    bundler.onResolve({ filter: /^\.\/deferred-.*\.cjs$/ }, () => ({ external: true }));
+    bundler.onLoad({ filter: new RegExp(`node_modules.(${DEFERRED.join('|')}).`) }, ({ path }) => {
+      if (!deferred.has(path)) return undefined;
+      const library = `require('./deferred-${deferred.get(path)}.cjs')`;
+      return { contents: `module.exports = new Proxy({}, { get: (_, name) => ${library}[name] });` };
+    });
+  },
+};
 
 // Names of shared parts change with their content. The playground's directory belongs to bundle-page.mjs.
 mkdirSync(outdir, { recursive: true });
@@ -23,7 +49,7 @@ for (const name of readdirSync(outdir)) if (name !== 'playground') rmSync(`${out
 const { metafile } = await build({
   entryPoints: [
     { in: `${dist}src/cli/main.js`, out: 'rendergate' },
-    { in: `${dist}src/render/worker/thread-main.js`, out: 'render-thread' },
+    { in: `${dist}src/cli/render-thread.js`, out: 'render-thread' },
   ],
   outdir,
   bundle: true,
@@ -41,8 +67,20 @@ const { metafile } = await build({
   },
   // A dependency of @kubernetes/client-node loads Node's deprecated punycode module, which prints a warning on Node 21 and newer.
   alias: { punycode: 'punycode/punycode.js' },
+  plugins: [lighterLibraries],
   metafile: true,
   logLevel: 'warning',
+});
+const apart = await build({
+  entryPoints: [...deferred].map(([path, name]) => ({ in: path, out: `deferred-${name}` })),
+  outdir,
+  outExtension: { '.js': '.cjs' },
+  bundle: true,
+  platform: 'node',
+  target: 'node20',
+  minifyWhitespace: true,
+  lineLimit: 160,
+  metafile: true,
 });
 // Loaded synchronously and only for TypeScript that is not precompiled, which a chunk of the bundle cannot be.
 const eraser = fileURLToPath(import.meta.resolve('@swc/wasm-typescript'));
@@ -52,4 +90,5 @@ const cel = fileURLToPath(import.meta.resolve('@marcbachmann/cel-js'));
 await build({ entryPoints: [cel], outfile: `${outdir}/cel.cjs`, bundle: true, platform: 'node', target: 'node20' });
 copyFileSync(crds, `${outdir}/crd-schemas.json`);
 const { notice } = JSON.parse(readFileSync(crds, 'utf8'));
-writeFileSync(licenses, licensesOf([...Object.keys(metafile.inputs), eraser, cel], [notice]));
+const bundled = Object.keys({ ...metafile.inputs, ...apart.metafile.inputs });
+writeFileSync(licenses, licensesOf([...bundled, eraser, cel], [notice]));

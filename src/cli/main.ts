@@ -1,6 +1,7 @@
 #!/usr/bin/env node
+import { fileURLToPath } from 'node:url';
 import { endAtSignals } from '../server/shutdown.js';
-import { runCommand } from './run.js';
+import { useCompileCache } from './compile-cache.js';
 
 if (process.pid === 1) endAtSignals();
 // A reader such as `head` may close the pipe early. The command still runs to its end, so its exit code is its verdict.
@@ -8,4 +9,6 @@ for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
   });
+useCompileCache(fileURLToPath(new URL('.', import.meta.url)));
+const { runCommand } = await import('./run.js');
 await runCommand(process.argv.slice(2));

@@ -17,4 +17,7 @@ expect rendergate id -un
 expect "v$node.*" node --version
 expect '[0-9]*' rendergate --version
 expect "HAProxy version $haproxy.*" haproxy -v
+# As a user that the build does not know.
+cached='NODE_DEBUG_NATIVE=COMPILE_CACHE setpriv --reuid 1234 rendergate --version 2>&1 | grep -oE "was (accepted|rejected|not init)" | sort -u'
+[ "$(buildah run --user 0 "$container" -- sh -c "$cached" </dev/null)" = 'was accepted' ] || fail 'the compile cache is not used'
 expect '*allowed (passed*' "${entrypoint[@]}" demo
