@@ -49,7 +49,7 @@ for (const name of readdirSync(outdir)) if (name !== 'playground') rmSync(`${out
 const { metafile } = await build({
   entryPoints: [
     { in: `${dist}src/cli/main.js`, out: 'rendergate' },
-    { in: `${dist}src/cli/render-thread.js`, out: 'render-thread' },
+    { in: `${dist}src/render/worker/thread-entry.js`, out: 'render-thread' },
   ],
   outdir,
   bundle: true,

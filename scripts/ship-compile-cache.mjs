@@ -4,7 +4,7 @@ import { chmodSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import Module from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { shippedCache } from '../dist/src/cli/compile-cache.js';
+import { shippedCache } from '../dist/src/util/compile-cache.js';
 
 const bundle = process.argv[2] ?? fileURLToPath(new URL('../dist/bin', import.meta.url));
 const [staged, shipped] = [join(bundle, 'compiling'), shippedCache(bundle)];

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { fileURLToPath } from 'node:url';
 import { endAtSignals } from '../server/shutdown.js';
-import { useCompileCache } from './compile-cache.js';
+import { useCompileCache } from '../util/compile-cache.js';
 
 if (process.pid === 1) endAtSignals();
 // A reader such as `head` may close the pipe early. The command still runs to its end, so its exit code is its verdict.

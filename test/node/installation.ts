@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLI } from '../support/project.js';
+import type { V1Pod } from '@kubernetes/client-node';
+import { CLI, PROJECT_ROOT } from '../support/project.js';
 import type { Machine } from './machines.js';
 
+export const CHART = join(PROJECT_ROOT, 'deploy/chart');
+export const WAIT = ['--wait', '--timeout=10m'];
 export const IMAGE = 'example.com/rendergate';
 export const OWN = ['-n', 'rendergate'];
 export const TENANTS = ['t1', 't2', 't3', 't4', 't5', 't6'];
@@ -17,7 +22,7 @@ export interface Answer {
   readonly from: string | undefined;
 }
 
-export async function outputOf(child): Promise<string> {
+export async function outputOf(child: ChildProcessWithoutNullStreams): Promise<string> {
   child.stdin.end();
   const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (code !== 0) throw new Error(`${child.spawnargs.join(' ')} exited with ${code}:\n${stdout}${stderr}`);
@@ -43,17 +48,17 @@ export class Installation {
 
   constructor(readonly machine: Machine) {}
 
-  shell = (script) => outputOf(this.machine.shell(script));
-  kubectl = (...args) => outputOf(this.machine.client('kubectl', args));
-  helm = (...args) => outputOf(this.machine.client('helm', [...args, ...OWN]));
-  rendergate = (...args) => outputOf(this.machine.client(process.execPath, [CLI, ...args]));
+  shell = (script: string) => outputOf(this.machine.shell(script));
+  kubectl = (...args: string[]) => outputOf(this.machine.client('kubectl', args));
+  helm = (...args: string[]) => outputOf(this.machine.client('helm', [...args, ...OWN]));
+  rendergate = (...args: string[]) => outputOf(this.machine.client(process.execPath, [CLI, ...args]));
 
   /** Each application answers with its namespace, whatever the host is. */
   async addTenants(): Promise<void> {
     this.address = await this.kubectl('get', 'service/rendergate-haproxy', ...OWN, '-o=jsonpath={.spec.clusterIP}');
     for (const tenant of TENANTS) {
       const program = `http.createServer((_, r) => r.end('from ${tenant}')).listen(8080); process.on('SIGTERM', process.exit)`;
-      const kubectl = (...args) => this.kubectl('-n', tenant, ...args);
+      const kubectl = (...args: string[]) => this.kubectl('-n', tenant, ...args);
       await kubectl('create', 'namespace', tenant);
       await kubectl('create', 'deployment', 'web', `--image=${IMAGE}:test`, '--', 'node', '-e', program);
       await kubectl('expose', 'deployment', 'web', '--port=80', '--target-port=8080');
@@ -66,7 +71,7 @@ export class Installation {
   async pods(component: string) {
     const selector = `-l=app.kubernetes.io/component=${component}`;
     const { items } = JSON.parse(await this.kubectl('get', 'pods', ...OWN, selector, '-o=json'));
-    return items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    return items.filter(({ metadata }: V1Pod) => metadata?.deletionTimestamp === undefined);
   }
 
   get(host: string, options = ''): Promise<string> {
@@ -95,7 +100,7 @@ export class Installation {
     const ended = once(client, 'close');
     const answers: Answer[] = [];
     createInterface(client.stdout).on('line', (line) => {
-      const [tenant, , from] = line.split(' ');
+      const [tenant = '', , from] = line.split(' ');
       answers.push({ tenant, from });
     });
     try {

@@ -23,7 +23,8 @@ export function localMachine(directory: string, archives: readonly string[]): Ma
   const PATH = [...programs, process.env['PATH'], '/usr/sbin'].join(':');
   const env = { PATH, CNI_PATH: join(RUNTIME, 'usr/lib/cni'), HOME: '/var/lib', KUBECONFIG: '/var/lib/kubeconfig' };
   let [node, pid]: [ChildProcessWithoutNullStreams | undefined, string] = [undefined, ''];
-  const client = (program, args) => spawn('nsenter', ['--target', pid, '--all', program, ...args], { env });
+  const client: Machine['client'] = (program, args) =>
+    spawn('nsenter', ['--target', pid, '--all', program, ...args], { env });
   const cutPower = async () => {
     if (node === undefined || node.exitCode !== null) return;
     node.stdin.end();
@@ -48,7 +49,7 @@ export function kindMachine(directory: string, archives: readonly string[]): Mac
   const name = 'rendergate-test';
   const container = `${name}-control-plane`;
   const env = { ...process.env, KUBECONFIG: join(directory, 'kubeconfig') };
-  const run = (program, ...args) => void execFileSync(program, args, { env, stdio: 'inherit' });
+  const run = (program: string, ...args: string[]) => void execFileSync(program, args, { env, stdio: 'inherit' });
   let exists = false;
   return {
     client: (program, args) => spawn(program, args, { env }),

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findAssets } from '../e2e/setup/assets.js';
-import { IMAGE, Installation, OWN } from './installation.js';
+import { CHART, IMAGE, Installation, OWN, WAIT } from './installation.js';
 import { kindMachine, localMachine } from './machines.js';
 import { RELEASE, releasedChart } from './release.js';
-import { CHART, SCENARIOS, WAIT } from './scenarios.js';
+import { SCENARIOS } from './scenarios.js';
 
 /** The default requests leave no room for the additional Pods of a rollout on two cores. */
 const VALUES = [

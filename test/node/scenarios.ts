@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PROJECT_ROOT } from '../support/project.js';
-import { eventually, type Installation, OWN, TENANTS } from './installation.js';
+import { CHART, eventually, type Installation, OWN, TENANTS, WAIT } from './installation.js';
 
 /** Leaves the installation as it found it, and returns what it measured. */
 type Scenario = (install: Installation) => Promise<string>;
-
-export const CHART = join(PROJECT_ROOT, 'deploy/chart');
-export const WAIT = ['--wait', '--timeout=10m'];
 
 const namesOf = (pods): string[] => pods.map(({ metadata }) => metadata.name).sort();
 const isReady = ({ status }): boolean =>

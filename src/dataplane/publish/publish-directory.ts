@@ -96,7 +96,9 @@ export class DirectoryPublisher implements Publisher {
   }
 
   tidy(): Promise<void> {
-    return (this.#queue = this.#queue.then(() => this.#tidy()));
+    const tidied = this.#queue.then(() => this.#tidy());
+    this.#queue = tidied;
+    return tidied;
   }
 
   current(): Promise<string | undefined> {

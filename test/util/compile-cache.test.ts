@@ -1,7 +1,7 @@
 import { chmodSync, chownSync, mkdirSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { shippedCache, useCompileCache } from '../../src/cli/compile-cache.js';
+import { shippedCache, useCompileCache } from '../../src/util/compile-cache.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 
 const OTHER_USER = 4_321;
