@@ -61,17 +61,27 @@ function forward(
     response.flushHeaders();
     answer.on('error', () => response.destroy());
     if (translate === undefined) answer.pipe(response);
-    else void textOf(answer).then((text) => response.end(translate(text)));
+    else translateLines(answer, response, translate).catch(() => response.destroy());
   });
   onward.on('error', () => response.destroy());
   response.on('close', () => onward.destroy());
   incoming.pipe(onward);
 }
 
-async function textOf(answer: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of answer) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString('utf8');
+/** A watch has one event in each line, and does not end. */
+async function translateLines(
+  answer: IncomingMessage,
+  response: ServerResponse,
+  translate: (json: string) => string,
+): Promise<void> {
+  let rest = '';
+  for await (const chunk of answer.setEncoding('utf8')) {
+    const text = rest + String(chunk);
+    const end = text.lastIndexOf('\n') + 1;
+    if (end > 0) response.write(translate(text.slice(0, end)));
+    rest = text.slice(end);
+  }
+  response.end(rest === '' ? '' : translate(rest));
 }
 
 function adminAgent(kubeconfig: string): Agent {
