@@ -207,7 +207,7 @@ haproxy:
   nbthread: 0
   # Minimum time between reloads. Endpoint changes do not wait for it.
   reloadIntervalSeconds: 3
-  # How long a starting HAProxy may take to load its configuration.
+  # How long a starting HAProxy may take to load its configuration, beyond ten minutes for fetching it.
   startupTimeoutSeconds: 1800
   # Requests and limits of the sidecar that fetches the configuration and reloads HAProxy.
   followerResources: { requests: { cpu: 20m, memory: 128Mi }, limits: { memory: 1Gi } }

@@ -1501,9 +1501,9 @@ spec:
             httpGet:
               path: /livez
               port: health
-            periodSeconds: 2
+            periodSeconds: 1
             timeoutSeconds: 5
-            failureThreshold: 60
+            failureThreshold: 120
           readinessProbe:
             httpGet:
               path: /readyz
@@ -1792,42 +1792,6 @@ spec:
             matchLabels:
               app.kubernetes.io/name: rendergate
               app.kubernetes.io/component: haproxy
-      initContainers:
-        - name: first-configuration
-          image: rendergate:0.3.0
-          args:
-            - follow
-            - --kube
-            - --namespace
-            - rendergate-published
-            - --secret
-            - rendergate-published
-            - --output
-            - /var/run/haproxy-config
-            - --confirm-endpoints
-            - --once
-          resources:
-            requests:
-              cpu: 20m
-              memory: 128Mi
-            limits:
-              memory: 1Gi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop:
-                - ALL
-          volumeMounts:
-            - name: config
-              mountPath: /var/run/haproxy-config
-            - name: master
-              mountPath: /var/run/haproxy-master
-            - name: tmp
-              mountPath: /tmp
-            - name: token
-              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
-              readOnly: true
       containers:
         - name: haproxy
           image: rendergate:0.3.0
@@ -1849,6 +1813,8 @@ spec:
               output=$1 socket=$2 pid= loading= status=1
               shift 2
               export RENDERGATE_MASTER_SOCKET="$socket"
+              # A startup probe must not see the file of an earlier start.
+              rm -f "$socket.pid"
 
               say() { echo "start-haproxy: $*" >&2; }
 
@@ -1888,7 +1854,21 @@ spec:
               # rendergate sends no reload while this link exists, so it must also exist between two attempts.
               ln -sfn "$output/current" "$socket.next" || exit 1
 
+              # In a Pod, the follower starts beside this script. It fetches the fallback when HAProxy runs, or when the marker asks for it.
+              await_output() {
+                [ -e "$1" ] || say "waiting for $1"
+                case $1 in
+                  "$output/current") until [ -e "$1" ]; do sleep 0.05; done ;;
+                  *)
+                    echo >"$socket.fallback"
+                    tries=100
+                    until [ -e "$1" ] || [ $((tries -= 1)) -lt 0 ]; do sleep 0.1; done
+                    ;;
+                esac
+              }
+
               for candidate in "$output/current" "$output/verified/current"; do
+                [ -z "$RENDERGATE_AWAITS_OUTPUT" ] || await_output "$candidate"
                 release=$(cd -P "$candidate" 2>/dev/null && pwd) || {
                   say "$candidate does not exist"
                   continue
@@ -1932,6 +1912,8 @@ spec:
               value: "8443"
             - name: RENDERGATE_STATUS_PORT
               value: "8404"
+            - name: RENDERGATE_AWAITS_OUTPUT
+              value: "1"
             - name: HAPROXY_MEMORY
               valueFrom:
                 resourceFieldRef:
@@ -1951,12 +1933,14 @@ spec:
                   resource: limits.cpu
                   divisor: "1"
           startupProbe:
-            httpGet:
-              path: /healthz
-              port: status
-            periodSeconds: 2
+            exec:
+              command:
+                - sh
+                - -c
+                - test -s /var/run/haproxy-master/master.sock.pid && test -e /var/run/haproxy-config/ready
+            periodSeconds: 1
             timeoutSeconds: 5
-            failureThreshold: 900
+            failureThreshold: 2400
           readinessProbe:
             httpGet:
               path: /healthz
@@ -2013,7 +1997,7 @@ spec:
             - --health-port
             - "8081"
             - --ready-file
-            - /tmp/ready
+            - /var/run/haproxy-config/ready
             - --reload-interval
             - "3"
           resources:
@@ -2074,7 +2058,7 @@ spec:
                 [ -z "$stopping" ] || exit 0
               done
             - restart-follower
-            - /tmp/ready
+            - /var/run/haproxy-config/ready
             - node
             - /app/dist/bin/rendergate.js
           ports:
@@ -2088,15 +2072,6 @@ spec:
                   containerName: haproxy
                   resource: limits.memory
                   divisor: "1"
-          startupProbe:
-            exec:
-              command:
-                - test
-                - -e
-                - /tmp/ready
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 900
           lifecycle:
             preStop:
               sleep:
