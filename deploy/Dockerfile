@@ -17,7 +17,7 @@ COPY src/ src/
 COPY web/ web/
 COPY deploy/haproxy/ deploy/haproxy/
 COPY deploy/frozen/ deploy/frozen/
-RUN npm run build && node scripts/ship-compile-cache.mjs
+RUN npm run build && node --max-semi-space-size=8 scripts/ship-compile-cache.mjs
 
 FROM --platform=$BUILDPLATFORM ${HAPROXY_IMAGE} AS accounts
 USER 0:0
@@ -47,7 +47,8 @@ COPY deploy/demo/ deploy/demo/
 COPY deploy/no-network.pl deploy/
 # The playground completes annotations from this page.
 COPY docs/reference/annotations.md docs/reference/
-ENV NODE_ENV=production
+# See src/cli/memory-settings.ts. V8 accepts the compile cache only under the flags that it was made with.
+ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=8 MALLOC_MMAP_THRESHOLD_=262144
 # By number: the kubelet proves runAsNonRoot by it. All files belong to root.
 USER 65532:65532
 EXPOSE 8443 8081

@@ -2,7 +2,9 @@
 import { fileURLToPath } from 'node:url';
 import { endAtSignals } from '../server/shutdown.js';
 import { useCompileCache } from '../util/compile-cache.js';
+import { restartWithMemorySettings } from './memory-settings.js';
 
+if (process.argv[2] === 'serve') restartWithMemorySettings();
 if (process.pid === 1) endAtSignals();
 // A reader such as `head` may close the pipe early. The command still runs to its end, so its exit code is its verdict.
 for (const stream of [process.stdout, process.stderr])

@@ -1,0 +1,22 @@
+// Settings that V8 and the C library read only when a process starts. The image has them in its environment.
+
+/** Node 24 lets the young generation of the main thread take 128 MiB, and a burst of objects fills it. */
+export const SEMI_SPACE_FLAG = '--max-semi-space-size=8';
+
+/** Without a fixed threshold, glibc raises it to the largest block that was freed, and keeps twice that in each arena. */
+export const MALLOC_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '262144' } as const;
+
+/** Node 20 lacks `execve`, and its young generation is small. */
+export type RunningProcess = Pick<NodeJS.Process, 'platform' | 'execPath' | 'execArgv' | 'argv' | 'env' | 'send'> & {
+  readonly execve?: (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => void;
+};
+
+/** Replaces the program with itself under those settings, unless the user has chosen a size. The process ID stays. */
+export function restartWithMemorySettings(running: RunningProcess = process): void {
+  const { platform, execPath, execArgv, argv, env } = running;
+  const isChosen = /--max[-_]semi[-_]space[-_]size/.test([...execArgv, env['NODE_OPTIONS']].join(' '));
+  // The channel to a parent would be lost.
+  if (isChosen || platform !== 'linux' || running.send !== undefined) return;
+  const args = [execPath, SEMI_SPACE_FLAG, ...execArgv, ...argv.slice(1)];
+  running.execve?.(execPath, args, { ...MALLOC_SETTINGS, ...env });
+}
