@@ -23,8 +23,8 @@ export interface CompiledTemplate {
   readonly source: TemplateSource;
   /** Expression for the compartment: a function of the frozen helpers that returns the render function. */
   readonly program: string;
-  /** The same with every piece reported to `__t`, for the source map. */
-  readonly tracedProgram: string;
+  /** The same with every piece reported to `__t`, for the source map. A module has none. */
+  readonly tracedProgram?: string;
   readonly tags: readonly TemplateTag[];
   /** Its code names `extraContext`: whatever it writes may be another when that changes. */
   readonly readsContext: boolean;

@@ -180,7 +180,7 @@ export class TemplateHost {
     const compiled = this.compiled.get(template);
     if (compiled === undefined) throw new TemplateFault(`there is no template called ${template.name}`);
     if (kind === 'haproxy' && compiled.quoted !== undefined) throw new TemplateFault(quotedReason(compiled.quoted));
-    const make = this.compartment.evaluate(traced ? compiled.tracedProgram : compiled.program) as (
+    const make = this.compartment.evaluate((traced && compiled.tracedProgram) || compiled.program) as (
       bound: object,
     ) => RenderFunction;
     const run = make(this.#bindingsFor(compiled, kind));

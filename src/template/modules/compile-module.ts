@@ -58,7 +58,6 @@ class ModuleCompiler {
     return {
       source: this.source,
       program,
-      tracedProgram: program,
       tags: [],
       readsContext: false,
       quoted: undefined,
