@@ -8,14 +8,14 @@ import { ConfigError, type RenderConfig } from '../config/render-config.js';
 import { DEFAULT_BODY_BYTES } from '../config/schema.js';
 import type { ReconcileReport } from '../reconcile/coordinator.js';
 import { VersionWatch } from '../dataplane/reload/version-watch.js';
-import { tuneHeap } from '../util/heap-tuning.js';
+import { saveCompileCache } from '../util/compile-cache.js';
+import { releaseMemory } from '../util/heap-tuning.js';
 import { startHealthServer, startServer, type RunningServer } from '../server/https-server.js';
 import { createMetrics, type Metrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
 import { orClose } from '../util/or-close.js';
 import { round } from '../util/statistics.js';
 import { openAcceptedConfig } from './accepted/accepted-config.js';
-import { loadWithSource, type SourcedConfig } from './accepted/config-source.js';
 import { configCheck } from './config-check.js';
 import type { FollowedConfig } from './iterations/followed-config.js';
 import { mountedConfig } from './mounted-config.js';
@@ -25,6 +25,7 @@ import { parseCheckedObject } from './load.js';
 import { watchMemory } from './memory-watch.js';
 import { watchFailurePolicies } from './outage/failure-policies.js';
 import { webhookOf } from '../install/webhook-rules.js';
+import type { FirstConfig } from './startup/first-config.js';
 import { clientCheck, type ClientFlags, watchClients } from './startup/open-clients.js';
 import { type ClusterOptions, openCluster } from './startup/open-cluster.js';
 import { openFallback } from './startup/open-fallback.js';
@@ -59,6 +60,8 @@ export interface ServeOptions
 
 /** Reviews in flight at SIGTERM get this long; the API server's own limit is 30 s. */
 const DRAIN_MS = 30_000;
+/** The garbage of a start is collected when the fallback is written and HAProxy has usually loaded. */
+const COLLECT_AFTER_MS = 2_000;
 /** Gauges that follow the render thread are refreshed as often as Prometheus usually scrapes. */
 const LEVELS_EVERY_MS = 15_000;
 
@@ -71,7 +74,7 @@ export interface Service {
   close(): Promise<void>;
 }
 
-export async function serve(options: ServeOptions): Promise<void> {
+export async function serve(first: FirstConfig, options: ServeOptions): Promise<void> {
   const log = pino({ level: options.logLevel, base: null });
   const opened: Opened = { watches: [] };
   // Install this first: process 1 of a container ignores signals that have no handler.
@@ -86,19 +89,8 @@ export async function serve(options: ServeOptions): Promise<void> {
     },
     log,
   );
-  await startFrom(options.renderConfig === undefined ? loadOrError(options.config) : undefined, options, log, {
-    opened,
-  });
-}
-
-/** An invalid file ends the process only if there is no accepted configuration to fall back on. */
-function loadOrError(path: string): SourcedConfig | ConfigError {
-  try {
-    return loadWithSource(path);
-  } catch (error) {
-    if (error instanceof ConfigError) return error;
-    throw error;
-  }
+  await startFrom(first, options, log, { opened });
+  saveCompileCache();
 }
 
 /** For the demo and for benchmarks. */
@@ -122,8 +114,6 @@ export function startService(
 ): Promise<Service> {
   return startFrom(config && { config }, options, log, extra);
 }
-
-type FirstConfig = SourcedConfig | ConfigError | undefined;
 
 function startFrom(first: FirstConfig, options: ServeOptions, log: Logger, extra: ServiceExtra): Promise<Service> {
   const { opened = { watches: [] } } = extra;
@@ -200,7 +190,7 @@ async function openService(
     onReconcile: (report: ReconcileReport) => {
       metrics.recordReconcile(report);
       // All objects have passed through this thread.
-      if (report.kind === 'cold') setImmediate(tuneHeap);
+      if (report.kind === 'cold') setTimeout(releaseMemory, COLLECT_AFTER_MS).unref();
     },
     onApply: metrics.recordApply.bind(metrics),
     ...(extra.checker === undefined ? {} : { checker: extra.checker }),

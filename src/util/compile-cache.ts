@@ -39,7 +39,11 @@ export async function loadInThread(load: () => Promise<unknown>): Promise<void> 
   const directory = getEnvironmentData(DIRECTORY_FOR_THREADS) as string | undefined;
   if (directory !== undefined) NODE?.enableCompileCache(directory);
   await load();
-  // Node saves the cache at a regular end, which a thread does not reach.
+  saveCompileCache();
+}
+
+/** Node saves the cache only at a regular end, which a thread or a killed server does not reach. */
+export function saveCompileCache(): void {
   NODE?.flushCompileCache();
 }
 

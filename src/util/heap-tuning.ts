@@ -5,9 +5,11 @@ import { runInNewContext } from 'node:vm';
  * How much a heap may grow before it is collected. V8's default of up to four times the live size suits a cold render,
  * but afterwards wastes 300 MB at 10,000 Ingresses.
  */
-const GROWTH_PERCENT = 50;
+const GROWTH_PERCENT = 30;
 
-let collect: (() => void) | undefined;
+type Collect = (options?: object) => void;
+
+let collect: Collect | undefined;
 
 /**
  * Call this after the first render. It collects this thread's garbage and limits the growth of every heap in the
@@ -19,11 +21,20 @@ export function tuneHeap(): void {
 }
 
 export function collectGarbage(): void {
+  collector()();
+}
+
+/** Also compacts this thread's heap, and gives its free pages back. That takes two collections or more. */
+export function releaseMemory(): void {
+  collector()({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+}
+
+function collector(): Collect {
   if (collect === undefined) {
     // V8 exposes `gc` to contexts created while this flag is set. The flag is process-wide, so it is not reset: another
     // thread may be about to create its context.
     setFlagsFromString('--expose-gc');
-    collect = runInNewContext('gc') as () => void;
+    collect = runInNewContext('gc') as Collect;
   }
-  collect();
+  return collect;
 }

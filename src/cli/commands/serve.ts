@@ -19,7 +19,11 @@ export function addServeCommand(root: Command): void {
     .summary('Run the admission webhook and controller')
     .description('Serve the admission webhook over HTTPS and publish each configuration that passes the check.')
     .addHelpText('after', EXAMPLES)
-    .action(async (options: ServeOptions) => (await import('../../app/serve.js')).serve(options));
+    .action(async (options: ServeOptions) => {
+      // First, so that the render thread loads while this thread loads the server.
+      const first = (await import('../../app/startup/first-config.js')).loadFirstConfig(options);
+      await (await import('../../app/serve.js')).serve(first, options);
+    });
 
   addConfigurationOptions(serve.optionsGroup('Configuration:'));
   addClusterOptions(serve.optionsGroup('Cluster:'));

@@ -1,11 +1,10 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import type { RenderConfig } from '../../config/render-config.js';
-import { compileAll } from '../../template/compile-all.js';
 import type { InstanceId } from '../protocol/keys.js';
-import { WakeSignal } from '../protocol/wake-signal.js';
-import { ProgressBuffer, type RenderProgress } from '../protocol/progress.js';
+import type { WakeSignal } from '../protocol/wake-signal.js';
+import type { ProgressBuffer, RenderProgress } from '../protocol/progress.js';
 import type { NotificationName, ReplyMessage, RequestMessage, RequestName, ThreadApi } from '../protocol/messages.js';
-import type { ThreadData } from '../protocol/thread-data.js';
+import { renderWorker } from './render-worker.js';
 
 /** The thread exited before it answered, because it ran out of memory or was terminated. */
 export class ThreadLost extends Error {
@@ -32,23 +31,14 @@ interface Waiting {
   reject(error: Error): void;
 }
 
-/** Enough for deeply nested templates. */
-const STACK_MIB = 4;
-
-/**
- * V8 aborts the process if one collection exceeds the heap limit by more than the 16 MiB that Node.js grants a terminating
- * thread. A collection can promote two thirds of the young generation at once.
- */
-const YOUNG_GENERATION_MIB = 24;
-
 /**
  * The main thread's connection to one render thread. Requests are answered in order. If the thread dies, pending requests
  * reject with ThreadLost, and the owner has to start and load a new one (docs/internals/architecture.md#threads).
  */
 export class RenderThread {
   readonly #worker: Worker;
-  readonly #progress = new ProgressBuffer();
-  readonly #wakeSignal = new WakeSignal();
+  readonly #progress: ProgressBuffer;
+  readonly #wakeSignal: WakeSignal;
   /** Sent with the next request, or at the end of this turn of the event loop. */
   #notifications: { readonly name: NotificationName; readonly body: unknown }[] = [];
   readonly #waiting = new Map<number, Waiting>();
@@ -62,18 +52,7 @@ export class RenderThread {
     config: RenderConfig,
     private readonly onLost: (reason: string) => void = () => undefined,
   ) {
-    const workerData: ThreadData = {
-      config,
-      templates: compileAll(config),
-      progress: this.#progress.shared,
-      wakeSignal: this.#wakeSignal.shared,
-    };
-    const resourceLimits = {
-      maxOldGenerationSizeMb: config.render.heapMiB,
-      maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB,
-      stackSizeMb: STACK_MIB,
-    };
-    this.#worker = new Worker(threadFile(), { workerData, resourceLimits, stdout: false, stderr: false });
+    ({ worker: this.#worker, progress: this.#progress, wakeSignal: this.#wakeSignal } = renderWorker(config));
     this.#worker.on('message', (reply: string | ReplyMessage) =>
       this.#answered(typeof reply === 'string' ? (JSON.parse(reply) as ReplyMessage) : reply),
     );
@@ -156,10 +135,4 @@ export class RenderThread {
     this.#waiting.clear();
     if (first) this.onLost(reason);
   }
-}
-
-/** The bundle of thread-main.ts. It is in dist/bin, whether this module runs bundled, compiled or from source. */
-function threadFile(): URL {
-  const folder = import.meta.url.replace(/(?:\/dist)?\/(?:src\/render\/host|bin)\/[^/]*$/, '/dist/bin/');
-  return new URL('render-thread.js', folder);
 }
