@@ -43,6 +43,7 @@ const TRAEFIK_ROWS = [
 const LATEST_RELEASE_ROWS = [
   ...['endpoint', 'create'].flatMap((change) => [300, 3_000].map((size) => `${change}-${size}-to-0.3`)),
   'start-300-to-0.3',
+  'start-3000-to-0.3',
 ];
 
 const REPORT_ROWS = ['reports-memory', 'reports-change-latency'];

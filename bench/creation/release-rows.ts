@@ -36,6 +36,7 @@ export async function latestReleaseRows(names: readonly string[]): Promise<reado
       ratio('create-300-to-0.3', small, 'create', 0.75),
       ratio('create-3000-to-0.3', large, 'create', 0.75),
       ratio('start-300-to-0.3', small, 'start', 0.8),
+      ratio('start-3000-to-0.3', large, 'start', 1),
     ];
   });
 }
