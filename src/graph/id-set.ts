@@ -13,7 +13,8 @@ export const EMPTY_IDS: IdSet = Object.freeze([]);
 export function withId(ids: IdSet, id: number): IdSet {
   if (ImmutableSet.isSet(ids)) return ids.add(id);
   if (ids.includes(id)) return ids;
-  return ids.length < LARGEST_ARRAY ? [...ids, id] : ImmutableSet([...ids, id]);
+  // A spread would leave room for 16 more.
+  return ids.length < LARGEST_ARRAY ? ids.concat(id) : ImmutableSet([...ids, id]);
 }
 
 /** A large set that `withId` and `withoutId` change in place until it is settled: for one that many are added to in a row. */

@@ -280,7 +280,8 @@ export class GraphSession {
     const gone = before.length === 0 ? NO_NODES : new Set(before);
     for (const dependency of after) if (!gone.delete(dependency)) this.#observe(dependency, id);
     for (const dependency of gone) this.#unobserve(dependency, id);
-    return after;
+    // The copy has no spare capacity.
+    return after.slice();
   }
 
   #observe(dependency: NodeId, observer: NodeId): void {
