@@ -21,7 +21,7 @@ export function claimMarker({ shared }: Reader, host: string, rank: Rank): void 
 
 /** The hosts whose markers this Ingress writes. */
 export function markedHosts({ shared }: Reader, plan: IngressPlan | undefined): string[] {
-  if (!plan) return [];
+  if (!plan?.marks) return [];
   const hosts = new Set([...plan.hosts, ...(plan.challenges ?? [])].map(({ host }) => host));
   return [...hosts].filter((host) => shared.select('routing', 'marker', host) === plan.rank);
 }

@@ -95,5 +95,6 @@ export function publishIngress(instance: IngressInstance): void {
     marked.add(host);
   }
   for (const host of marked) claimMarker(instance, host, rank);
+  if (marked.size > 0) plan.marks = true;
   shared.publish('plan', objectKey(instance), plan);
 }

@@ -29,6 +29,8 @@ export type IngressPlan = {
   rank: Rank;
   /** The Ingress turns on regular expressions for at least one host. */
   regex?: true;
+  /** It claims the marker of at least one host. */
+  marks?: true;
   /** The Ingress has an access rule. */
   restricted?: true;
   /** The name of its affinity cookie. */
