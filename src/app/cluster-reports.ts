@@ -43,9 +43,10 @@ export class ClusterReports implements OutcomeSink {
   before(sink: ClusterSink): ClusterSink {
     return {
       listed: (part, changes) => {
+        // The render thread stores a list while this one parses it. Its answers come in a later turn.
+        sink.listed(part, changes);
         this.statuses.listed(part, changes);
         this.#statusChanges.listed(part, changes);
-        sink.listed(part, changes);
       },
       changed: (changes) => {
         this.statuses.changed(changes);
