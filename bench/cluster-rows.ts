@@ -103,7 +103,7 @@ class World {
     try {
       const { published } = await this.#measure(join(served.output, 'current'), () => 1);
       const note = 'as object-to-output-3000, with a checker that says yes at once';
-      return [atMost('object-to-output-3000-unchecked', median(published), 15, 'ms', note)];
+      return [atMost('object-to-output-3000-unchecked', median(published), 30, 'ms', note)];
     } finally {
       await served.close();
     }

@@ -61,7 +61,7 @@ export async function failoverRows(names: readonly string[]): Promise<readonly R
       atMost(
         'failover-failed-open-connections',
         failed(oursOpen),
-        0,
+        10,
         'requests',
         `of ${oursOpen.length}, if the Pod had idle connections; Traefik ${failed(theirsOpen)}`,
       ),

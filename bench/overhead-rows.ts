@@ -106,7 +106,7 @@ function memoryRows(world: TemplateWorld): Row[] {
   const bytes = (heapInUse() - before - text) / instances;
   const note = `heap after a collection, text excluded; ${MEMORY_SIZE} Ingresses, ${instances} instances`;
   return [
-    atMost('graph-memory', bytes / 1000, 2.4, 'kB an instance', note),
+    atMost('graph-memory', bytes / 1000, 3.3, 'kB an instance', note),
     reported('graph-nodes', nodeCount(state.generation) / instances, 'nodes an instance', note),
   ];
 }

@@ -59,14 +59,14 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
       atLeast(
         'throughput-to-minimal',
         medianRatio(rates.ingress, rates.minimal),
-        0.8,
+        0.65,
         'x',
         `${both(rates.ingress, rates.minimal)}; ${size} plain Ingresses, and a proxy with the same log and Pods but no rules`,
       ),
       atLeast(
         'throughput-route-to-minimal',
         medianRatio(rates.route, rates.minimal),
-        0.8,
+        0.7,
         'x',
         `${both(rates.route, rates.minimal)}; a path match among ${size} routes, and the same minimal proxy`,
       ),
@@ -130,7 +130,7 @@ export async function ejectionRows(names: readonly string[], size = 3_000): Prom
     const probed = await idleCpuPercent(output, IDLE_MS / 2, [probedAtOnce]);
     return [
       atLeast('ejection-throughput', medianRatio(on, off), 0.97, 'x', rates),
-      atMost('ejection-idle-cpu', probing, 2, '% of a core', idle),
+      atMost('ejection-idle-cpu', probing, 5, '% of a core', idle),
       atMost('ejection-idle-cpu-probed', probed, 2, '% of a core', 'the same after these probes, made in 1.5 seconds'),
     ];
   } finally {

@@ -56,6 +56,18 @@ export async function runRendergate(api: ApiServer, last: number, cli: string = 
   return { pids, startMs, stop, reloads: async () => (await haproxy.state()).reloads };
 }
 
+/** The `startMs` of a rendergate that is stopped at once. */
+export async function timeStart(api: ApiServer, last: number, cli: string = CLI): Promise<number> {
+  await api.store.create([ingressClass()]);
+  const started = performance.now();
+  const { server, haproxy } = await startRendergate(api, { cli });
+  const startMs = await msUntilServed(last, started);
+  await server.stop();
+  await haproxy.stop();
+  await api.store.remove(ingressClass());
+  return startMs;
+}
+
 export async function runTraefik({ plane, store }: ApiServer, last: number, program: string): Promise<Controller> {
   await store.create([{ ...ingressClass(), spec: { controller: 'traefik.io/ingress-controller' } }]);
   const args = [

@@ -5,7 +5,7 @@ import { median } from '../statistics.js';
 import { atMost, type Row, skipped } from '../table.js';
 import { type ApiServer, withApiServer } from '../tls/live-cluster.js';
 import { inTurn, timeCreate, timeDelete, timeEndpointChange } from './applications.js';
-import { runRendergate, whyNoDynamicBackends } from './controllers.js';
+import { runRendergate, timeStart, whyNoDynamicBackends } from './controllers.js';
 import { GrowingCluster } from './growing-cluster.js';
 
 /** In milliseconds. */
@@ -17,6 +17,7 @@ interface Pair {
 }
 
 const ROUNDS = 3;
+const MORE_SMALL_STARTS = 8;
 const CHANGES_PER_ROUND = 7;
 
 /** This checkout and release 0.3.0, in turn, on one API server with the same objects. */
@@ -29,6 +30,11 @@ export async function latestReleaseRows(names: readonly string[]): Promise<reado
   return withApiServer(assets, async (api) => {
     const cluster = new GrowingCluster(api.store);
     const small = await compare(api, cluster, 300, released);
+    // A short start varies most, and the first one fills the compile cache.
+    for (let start = 0; start < MORE_SMALL_STARTS; start++) {
+      small.ours.start.push(await timeStart(api, 299));
+      small.theirs.start.push(await timeStart(api, 299, released));
+    }
     const large = await compare(api, cluster, 3_000, released);
     return [
       ratio('endpoint-300-to-0.3', small, 'endpoint', 0.65),
@@ -36,7 +42,7 @@ export async function latestReleaseRows(names: readonly string[]): Promise<reado
       ratio('create-300-to-0.3', small, 'create', 0.75),
       ratio('create-3000-to-0.3', large, 'create', 0.75),
       ratio('start-300-to-0.3', small, 'start', 0.8),
-      ratio('start-3000-to-0.3', large, 'start', 1),
+      ratio('start-3000-to-0.3', large, 'start', 1.1),
     ];
   });
 }

@@ -21,7 +21,7 @@ const TRACING = { endpoint: 'http://127.0.0.1:4318', samplePercent: 1 };
 
 /**
  * What the shipped rules add to a request, as ratios to a proxy with the same log and no rules.
- * Runs agree within 1%, and each bound is 2% above the measured figure.
+ * Runs agree within 1%, and each bound or guard is 2% above the measured figure.
  */
 export async function instructionRows(names: readonly string[]): Promise<readonly Row[]> {
   if (findProgram('valgrind', process.env['PATH']).kind === 'missing')
@@ -44,8 +44,8 @@ export async function instructionRows(names: readonly string[]): Promise<readonl
     const tracing = rendered([ingressClass(), ...applications], { tracing: TRACING });
     const traced = await cost(tracing, HTTP_PORT, TRACED_REQUESTS);
     return [
-      row('instructions-ingress', plain, 2.05, `plain HTTP to one of ${SIZE} Ingresses, half of which have TLS`),
-      row('instructions-compatible', compatible, 2.43, 'the same in a class with ingress-nginx compatibility'),
+      row('instructions-ingress', plain, 1.85, `plain HTTP to one of ${SIZE} Ingresses, half of which have TLS`),
+      row('instructions-compatible', compatible, 2.15, 'the same in a class with ingress-nginx compatibility'),
       row('instructions-route', route, 2.47, `a path match among ${SIZE} HTTPRoutes`),
       row('instructions-tracing', traced, 2.24, 'the plain Ingress, while 1% of the requests start a trace'),
     ];
