@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, posix, relative } from 'node:path';
+import { basename, dirname, isAbsolute, join, posix, relative, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { nearest } from './diagnostics.js';
 import { ConfigError } from './render-config.js';
@@ -57,9 +57,9 @@ const LINKS_OUTSIDE = { problem: 'is a link that points outside the configuratio
 export function listFiles(folder: string, directory: string): { files: string[] } | { problem: string } {
   if (!isInside(directory)) return NOT_INSIDE;
   const walk = (below: string, parents: readonly string[]): string[] => {
-    const real = realpathSync.native(join(folder, directory, below));
+    const real = realPath(join(folder, directory, below));
     if (parents.includes(real)) return [];
-    if (!isInside(relative(realpathSync.native(folder), real) || '.'))
+    if (!isInside(relative(realPath(folder), real) || '.'))
       throw Object.assign(new Error(LINKS_OUTSIDE.problem), { code: below === '' ? 'OUTSIDE' : 'OUTSIDE_BELOW' });
     return readdirSync(real)
       .filter((name) => !name.startsWith('.') && name !== 'node_modules')
@@ -74,6 +74,11 @@ export function listFiles(folder: string, directory: string): { files: string[] 
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOTDIR' ? { problem: 'is not a directory' } : problemOf(error);
   }
+}
+
+/** The native call is several times faster. It takes no empty path, and would follow a link before `..`. */
+function realPath(path: string): string {
+  return realpathSync.native(resolve(path));
 }
 
 function problemOf(error: unknown): { problem: string } {
@@ -98,8 +103,8 @@ function filesIn(folder: string, wanted: RegExp, below = ''): readonly string[] 
 /** The text of a file; with `folder`, only if that is where it really lies. Never waits: a pipe is no file. */
 function readBounded(path: string, folder?: string): { text: string } | { problem: string } {
   try {
-    const real = realpathSync.native(path);
-    if (folder !== undefined && !isInside(relative(realpathSync.native(folder), real))) return LINKS_OUTSIDE;
+    const real = realPath(path);
+    if (folder !== undefined && !isInside(relative(realPath(folder), real))) return LINKS_OUTSIDE;
     const stats = statSync(real);
     if (!stats.isFile()) return { problem: 'is not a file' };
     if (stats.size > MAX_BYTES) return { problem: `is larger than ${MAX_BYTES} bytes` };
