@@ -174,8 +174,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'dependencies of a branch that is no longer taken are kept',
     file: 'graph/session.js',
-    find: 'this.#unobserve(dependency, id);\n        return after;',
-    replace: ';\n        return after;',
+    find: 'for (const dependency of gone)',
+    replace: 'for (const dependency of [])',
   },
   {
     what: "an object's old index keys are forgotten when it moves",
