@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
  * How much a heap may grow before it is collected. V8's default of up to four times the live size suits a cold render,
  * but afterwards wastes 300 MB at 10,000 Ingresses.
  */
-const GROWTH_PERCENT = 30;
+const GROWTH_PERCENT = 50;
 
 type Collect = (options?: object) => void;
 
