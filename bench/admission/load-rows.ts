@@ -102,8 +102,9 @@ async function burstRows(client: IngressClient): Promise<readonly Row[]> {
   }
   const timeOf = (bursts: typeof writes): number => median(bursts.map((all) => Math.max(...all.map(({ ms }) => ms))));
   const times = `${BURST} at once in ${timeOf(dryRuns).toFixed(0)} ms; writes in ${timeOf(writes).toFixed(0)} ms`;
+  const statuses = `${statusesOf(dryRuns.flat())}; writes: ${statusesOf(writes.flat())}`;
   return [
-    atMost('load-dry-runs-failed', failuresOf(dryRuns.flat()), 0, 'reviews', `writes: ${statusesOf(writes.flat())}`),
+    atMost('load-dry-runs-failed', failuresOf(dryRuns.flat()), 0, 'reviews', statuses),
     atMost('load-dry-runs-to-writes', timeOf(dryRuns) / timeOf(writes), 1.5, 'x', times),
   ];
 }

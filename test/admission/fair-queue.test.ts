@@ -69,6 +69,14 @@ describe.each([2, 5])('at %d times its capacity, a queue', (factor) => {
 });
 
 describe('a queue', () => {
+  it('does not shed a burst of cheap jobs for the slow ones before a pause', async () => {
+    const { send, run } = simulation();
+    await run(2, 10, () => send('busy', 500));
+    const burst = Array.from({ length: 200 }, () => send('other', 10));
+    await jest.advanceTimersByTimeAsync(BUDGET_MS);
+    expect(withOutcome(burst, 'done')).toHaveLength(200);
+  });
+
   it('shares time, not turns', async () => {
     const { send, run } = simulation();
     const [slow, quick] = [[], []];
