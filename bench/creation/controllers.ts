@@ -7,7 +7,7 @@ import { findHaproxy } from '../../test/cases/checker-shim.js';
 import { cacheRoot } from '../../test/e2e/setup/assets.js';
 import { CLI } from '../../test/support/project.js';
 import { ingressClass } from '../data.js';
-import { type ApiServer, enableWebhook, startRendergate } from '../tls/live-cluster.js';
+import { type ApiServer, enableWebhook, type Rendergate, startRendergate } from '../tls/live-cluster.js';
 import { HTTP_PORT, HTTPS_PORT } from '../tls/traffic.js';
 import { isServed } from './applications.js';
 import { untilIdle } from './process-usage.js';
@@ -39,33 +39,44 @@ export function whyNoDynamicBackends(): string | undefined {
 }
 
 /** @param cli The built program, by default that of this checkout. */
-export async function runRendergate(api: ApiServer, last: number, cli: string = CLI): Promise<Controller> {
-  await api.store.create([ingressClass()]);
-  const started = performance.now();
-  const { server, haproxy } = await startRendergate(api, { cli });
-  const startMs = await msUntilServed(last, started);
+export async function runRendergate(api: ApiServer, last: number, cli?: string): Promise<Controller> {
+  const { server, haproxy, startMs, stop } = await startServing(api, last, cli);
   const disableWebhook = await enableWebhook(api, server);
   const pids = [server.pid, haproxy.pid];
   await untilIdle(pids);
-  const stop = async (): Promise<void> => {
-    disableWebhook();
-    await server.stop();
-    await haproxy.stop();
-    await api.store.remove(ingressClass());
+  return {
+    pids,
+    startMs,
+    reloads: async () => (await haproxy.state()).reloads,
+    stop: () => {
+      disableWebhook();
+      return stop();
+    },
   };
-  return { pids, startMs, stop, reloads: async () => (await haproxy.state()).reloads };
 }
 
 /** The `startMs` of a rendergate that is stopped at once. */
-export async function timeStart(api: ApiServer, last: number, cli: string = CLI): Promise<number> {
+export async function timeStart(api: ApiServer, last: number, cli?: string): Promise<number> {
+  const { startMs, stop } = await startServing(api, last, cli);
+  await stop();
+  return startMs;
+}
+
+async function startServing(
+  api: ApiServer,
+  last: number,
+  cli: string = CLI,
+): Promise<Rendergate & { readonly startMs: number; readonly stop: () => Promise<void> }> {
   await api.store.create([ingressClass()]);
   const started = performance.now();
-  const { server, haproxy } = await startRendergate(api, { cli });
+  const running = await startRendergate(api, { cli });
   const startMs = await msUntilServed(last, started);
-  await server.stop();
-  await haproxy.stop();
-  await api.store.remove(ingressClass());
-  return startMs;
+  const stop = async (): Promise<void> => {
+    await running.server.stop();
+    await running.haproxy.stop();
+    await api.store.remove(ingressClass());
+  };
+  return { ...running, startMs, stop };
 }
 
 export async function runTraefik({ plane, store }: ApiServer, last: number, program: string): Promise<Controller> {

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
+import { whyNoRelease } from '../../test/e2e/setup/released.js';
 import { CHART, IMAGE, Installation, outputOf, OWN, WAIT } from '../../test/node/installation.js';
 import { localMachine } from '../../test/node/machines.js';
 import { RELEASE, releasedChart } from '../../test/node/release.js';
@@ -53,8 +54,7 @@ export async function proxyStartRows(): Promise<readonly Row[]> {
 function obstacleToNode(): string | undefined {
   if (spawnSync('unshare', ['--cgroup', '--mount', '--net', 'true']).status !== 0) return 'needs root and unshare';
   if (!readFileSync('/proc/self/cgroup', 'utf8').includes(':memory:')) return 'the node needs cgroup v1';
-  const hasRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: PROJECT_ROOT }).status === 0;
-  return hasRelease ? undefined : `needs the commit ${RELEASE}`;
+  return whyNoRelease(RELEASE);
 }
 
 function runOnNode({ machine }: Installation, program: string, argument: string): Promise<string> {

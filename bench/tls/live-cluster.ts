@@ -18,7 +18,7 @@ export interface ApiServer {
   readonly store: KubeStore;
 }
 
-interface Rendergate {
+export interface Rendergate {
   readonly server: Server;
   readonly haproxy: Haproxy;
   readonly masterSocket: string;

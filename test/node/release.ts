@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { LATEST_RELEASE } from '../e2e/setup/released.js';
 import { PROJECT_ROOT } from '../support/project.js';
 
-/** Release 0.3.0, which is also the tag of its image. */
-export const RELEASE = 'f4339e16';
+/** The commit is also the tag of its image. */
+export const RELEASE = LATEST_RELEASE;
 
 /** Unpacks the chart of the release below the directory, and returns its path. */
 export function releasedChart(directory: string): string {
