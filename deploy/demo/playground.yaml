@@ -73,7 +73,7 @@
 - id: conflict
   title: Claim a used route
   description: Another team asks for a route of the shop. The older Ingress keeps it, and kubectl shows a warning.
-  openFile: ingress/paths-map.eta
+  openFile: ingress/paths/paths-map.eta
   change: |
     apiVersion: networking.k8s.io/v1
     kind: Ingress

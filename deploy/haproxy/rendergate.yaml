@@ -440,8 +440,8 @@ spec:
     # The parts of haproxy.cfg that exist only while a Gateway is served.
     gateway-frontend: { templateFile: proxy/frontend-gateways.eta, requires: [gateways] }
     gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways] }
-    gateway-handover: { templateFile: gateway/handover.eta, requires: [gateways] }
-    gateway-binds: { templateFile: gateway/binds.eta, requires: [gateways] }
+    gateway-handover: { templateFile: gateway/sockets/handover.eta, requires: [gateways] }
+    gateway-binds: { templateFile: gateway/sockets/binds.eta, requires: [gateways] }
     stream-frontend: { templateFile: streams/frontend.eta, requires: [gateways] }
 
   components:
@@ -515,13 +515,13 @@ spec:
       sources: [ingresses]
       group: hosts
       kind: map
-      templateFile: ingress/hosts-map.eta
+      templateFile: ingress/hosts/hosts-map.eta
       consumes: [routing]
     paths:
       sources: [ingresses]
       group: paths
       kind: map
-      templateFile: ingress/paths-map.eta
+      templateFile: ingress/paths/paths-map.eta
       consumes: [routing]
       effects: [recordEvent, declareTraffic]
     regex:
@@ -533,7 +533,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/use-regex']
         - $.metadata.annotations['rendergate.dev/rewrite-target']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/rewrite-target']
-      templateFile: ingress/regex-map.eta
+      templateFile: ingress/paths/regex-map.eta
       consumes: [routing]
     canary:
       sources: [ingresses]
@@ -542,7 +542,7 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/canary']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
-      templateFile: ingress/canary-map.eta
+      templateFile: ingress/canary/map.eta
       consumes: [routing]
       optionalConsumes: [cluster-addresses]
       effects: [recordEvent, declareTraffic]
@@ -553,7 +553,7 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/canary-by-header-pattern']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary-by-header-pattern']
-      templateFile: ingress/canary-patterns.eta
+      templateFile: ingress/canary/patterns.eta
       consumes: [routing]
     backends:
       sources: [ingresses]
@@ -570,7 +570,7 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/ssl-passthrough']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
-      templateFile: ingress/passthrough.eta
+      templateFile: ingress/hosts/passthrough.eta
       consumes: [routing]
       effects: [publishValue, recordEvent, declareTraffic]
     passthrough-map:
@@ -580,7 +580,7 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/ssl-passthrough']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
-      templateFile: ingress/passthrough-map.eta
+      templateFile: ingress/hosts/passthrough-map.eta
       consumes: [passthrough]
     passthrough-backends:
       sources: [ingresses]
@@ -598,7 +598,7 @@ spec:
       group: crt-list
       kind: crtList
       whenAnyPathExists: ["$.spec.tls[*]"]
-      templateFile: ingress/crt-list.eta
+      templateFile: ingress/tls/crt-list.eta
       consumes: [routing]
       effects: [recordEvent]
     certificates:
@@ -651,7 +651,7 @@ spec:
       requires: [gatewayclasses, gateways, listenersets]
       group: routing
       kind: text
-      templateFile: gateway/listener-set.eta
+      templateFile: gateway/listener-sets/listener-set.eta
       optionalConsumes: [host-claims, host-wildcards, foreign-policies]
       effects: [publishValue, recordEvent]
     gateway-listeners:
@@ -659,7 +659,7 @@ spec:
       requires: [gatewayclasses, gateways]
       group: gateway-listeners
       kind: crtList
-      templateFile: gateway/merge.eta
+      templateFile: gateway/listeners/merge.eta
       consumes: [routing]
       optionalConsumes: [host-claims, host-wildcards]
       effects: [publishValue, declareTraffic]
@@ -676,7 +676,7 @@ spec:
       requires: [gatewayclasses, gateways, listenersets]
       group: listener-sets
       kind: text
-      templateFile: gateway/listener-set-plan.eta
+      templateFile: gateway/listener-sets/plan.eta
       consumes: [routing, gateway-listeners, gateways]
       effects: [publishValue, recordEvent, declareTraffic]
     gateway-sockets:
@@ -684,7 +684,7 @@ spec:
       requires: [gatewayclasses, gateways]
       group: gateway-sockets
       kind: haproxy
-      templateFile: gateway/sockets.eta
+      templateFile: gateway/sockets/sockets.eta
       consumes: [gateways]
       optionalConsumes: [listener-sets]
     gateway-service:
@@ -692,14 +692,14 @@ spec:
       requires: [gatewayclasses, gateways]
       group: gateway-services
       kind: resources
-      templateFile: gateway/service.eta
+      templateFile: gateway/service/service.eta
       consumes: [gateways]
     gateway-status:
       sources: [gateways, listenersets]
       requires: [gatewayclasses, gateways]
       group: gateway-status
       kind: text
-      templateFile: gateway/status.eta
+      templateFile: gateway/status/status.eta
       consumes: [gateways]
       optionalConsumes: [routes, listener-sets]
       effects: [statusPatch]
@@ -751,7 +751,7 @@ spec:
       requires: [gatewayclasses, gateways]
       group: gateway-listener-map
       kind: map
-      templateFile: gateway/listener-map.eta
+      templateFile: gateway/listeners/map.eta
       consumes: [gateways, gateway-listeners]
       optionalConsumes: [listener-sets]
     httproute-index:
@@ -852,7 +852,7 @@ spec:
     host-delegates.yaml: { kind: resources, whenAnySetting: [hostOwnership], template: "<%~ group('host-delegates') %>" }
     log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics, tracing], templateFile: logs/names.map.eta }
     tracing.json: { kind: text, whenAnySetting: [tracing], templateFile: logs/tracing.json.eta }
-    crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
+    crt-list.txt: { kind: crtList, templateFile: ingress/tls/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, onlyIfReferenced: true, templateFile: features/error-pages/error-pages.lua }
     external-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/external-auth/check.lua }
@@ -861,7 +861,7 @@ spec:
     basic-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/basic-auth/basic-auth.lua }
     client-hello.lua: { kind: text, onlyIfReferenced: true, templateFile: features/passthrough/client-hello.lua }
     deadline.lua: { kind: text, onlyIfReferenced: true, templateFile: features/timeouts/deadline.lua }
-    gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
+    gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/service/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
     backend-cas/: { kind: text, sensitive: true, requires: [gateways, backendtlspolicies], cell: { group: backend-tls, name: ca-file } }

@@ -36,7 +36,7 @@ describe('spec.extends', () => {
   it('inherits everything, also through empty sections and beside a file of the same name', () => {
     const config = extend('extraContext:', 'components:');
     expect(withoutPlaces(config)).toEqual(withoutPlaces(shipped));
-    expect(hostsOf(config)?.template.file).toBe('deploy/haproxy/ingress/hosts-map.eta');
+    expect(hostsOf(config)?.template.file).toBe('deploy/haproxy/ingress/hosts/hosts-map.eta');
   });
 
   it('limits both watches of Secrets to the namespaces of `secrets`', () => {

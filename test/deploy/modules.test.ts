@@ -3,8 +3,8 @@ import { describe, expect, it, jest } from '@jest/globals';
 import type * as Annotations from '../../deploy/haproxy/annotations/read.js';
 import type * as Claims from '../../deploy/haproxy/common/claims.js';
 import type * as Rules from '../../deploy/haproxy/ingress/rules.js';
-import type * as Tls from '../../deploy/haproxy/ingress/tls.js';
-import type * as PathMap from '../../deploy/haproxy/ingress/path-map.js';
+import type * as Tls from '../../deploy/haproxy/ingress/tls/tls.js';
+import type * as PathMap from '../../deploy/haproxy/ingress/paths/path-map.js';
 import type * as Settings from '../../deploy/haproxy/settings/proxy.js';
 import type * as Servers from '../../deploy/haproxy/backend/servers.js';
 import type * as TlsSecret from '../../deploy/haproxy/tls/secret.js';
@@ -97,7 +97,7 @@ describe('readRules', () => {
 });
 
 it('readTls defaults to the hosts of the rules and skips unusable entries', () => {
-  const { readTls } = loadModule<typeof Tls>('ingress/tls');
+  const { readTls } = loadModule<typeof Tls>('ingress/tls/tls');
   const secrets = {
     find: (_namespace: string, name: string) => (name === 'tls' ? { data: { 'tls.crt': 'AAAA' } } : undefined),
   };
@@ -109,7 +109,7 @@ it('readTls defaults to the hosts of the rules and skips unusable entries', () =
 
 describe('claims', () => {
   const { rankOf } = loadModule<typeof Claims>('common/claims');
-  const { pathEntries } = loadModule<typeof PathMap>('ingress/path-map');
+  const { pathEntries } = loadModule<typeof PathMap>('ingress/paths/path-map');
   const rank = (name: string, creationTimestamp?: string): string =>
     rankOf({ item: { metadata: { name, creationTimestamp } }, renderSubject: { namespace: 'shop', name } });
   const [OLD, NEW] = ['2024-01-01T00:00:00Z', '2025-01-01T00:00:00Z'];

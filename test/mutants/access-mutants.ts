@@ -62,7 +62,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: "access: paths: another namespace's expressions change how a path matches",
-    file: `${SHIPPED}/ingress/route-patterns.ts`,
+    file: `${SHIPPED}/ingress/paths/route-patterns.ts`,
     find: "'regex-host', `${namespaceOf(rank)} ${host}`)",
     replace: "'regex-host', host)",
     message: /none of its paths matches|the path belongs to/,
@@ -70,7 +70,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: 'access: paths: a route ignores case and its denial does not',
-    file: `${SHIPPED}/ingress/messages.ts`,
+    file: `${SHIPPED}/ingress/backends/messages.ts`,
     find: 'withRouteCase(responses, expressions.length > 0)',
     replace: 'responses',
     message: /a denied path|a fixed response/,
@@ -78,14 +78,14 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: 'access: paths: a server-snippet that is not understood leaves its siblings open',
-    file: `${SHIPPED}/ingress/server-snippets.ts`,
+    file: `${SHIPPED}/ingress/snippets/server-snippets.ts`,
     find: 'return isRejected ?',
     replace: 'return false ?',
     message: /a sibling's server-snippet/,
   },
   {
     what: "access: paths: another namespace's client CA replaces an inherited one",
-    file: `${SHIPPED}/ingress/client-auth.ts`,
+    file: `${SHIPPED}/ingress/tls/client-auth.ts`,
     find: 'ruleOf(instance, own.policy,',
     replace: 'ruleOf(instance, requested.policy,',
     message: /inherited client certificates/,
@@ -113,7 +113,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: "access: ownership: a wildcard listener takes a host from its owner's routes",
-    file: `${SHIPPED}/gateway/kept-hosts.ts`,
+    file: `${SHIPPED}/gateway/hosts/kept-hosts.ts`,
     find: 'if (!holder) continue;',
     replace: 'if (true) continue;',
     message: /a permitted client/,

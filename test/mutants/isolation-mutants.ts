@@ -63,7 +63,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     file: 'render/stages/template-fault.js',
     find: 'largestField(item, error.values)',
     replace: 'undefined',
-    also: [{ file: `${SHIPPED}/ingress/oversize.ts`, find: 'if (!reject) return', replace: 'return' }],
+    also: [{ file: `${SHIPPED}/ingress/backends/oversize.ts`, find: 'if (!reject) return', replace: 'return' }],
     step: 'size-denial',
     properties: ['reporting'],
   },

@@ -3,7 +3,7 @@ import type { BackendTlsPolicy } from '../common/gateway-api.js';
 import { objectKey, warn } from '../common/instance.js';
 import { describeProblem } from '../common/problems.js';
 import { declareFault } from '../common/traffic.js';
-import { condition, GATEWAY_GROUP } from '../gateway/conditions.js';
+import { condition, GATEWAY_GROUP } from '../gateway/status/conditions.js';
 import type { Condition, Problem, StatusVariants } from '../gateway/types.js';
 import { warnAboutUnknownFields } from '../gateway/unknown-fields.js';
 import { type Ancestor, ancestorsOf } from './ancestors.js';

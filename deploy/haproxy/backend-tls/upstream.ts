@@ -6,7 +6,7 @@ import { emptyUpstream, type Protocol, upstreamOf } from '../backend/upstream.js
 import { ownerOf } from '../common/claims.js';
 import { isName } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
-import { identityFile, UNUSABLE_IDENTITY } from '../gateway/client-certificate.js';
+import { identityFile, UNUSABLE_IDENTITY } from '../gateway/tls/client-certificate.js';
 import { targetKey } from './targets.js';
 
 /**

@@ -1,8 +1,8 @@
 // The cells of Gateways and ListenerSets.
 import type { ClientIdentity } from '../backend/model.js';
-import type { ClientCertificate } from './client-certificate.js';
-import type { RoutedHost } from './kept-hosts.js';
-import type { PortRequest } from './ports.js';
+import type { ClientCertificate } from './tls/client-certificate.js';
+import type { RoutedHost } from './hosts/kept-hosts.js';
+import type { PortRequest } from './sockets/ports.js';
 import type {
   BoundSocket,
   GatewayPlan,

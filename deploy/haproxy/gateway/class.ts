@@ -2,7 +2,7 @@ import { isName } from '../common/fields.js';
 import type { Gateway, GatewayClass } from '../common/gateway-api.js';
 import type { Instance } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
-import { condition } from './conditions.js';
+import { condition } from './status/conditions.js';
 import type { Condition } from './types.js';
 
 // In ascending order, as the standard requires. GatewayInfrastructure would need the Service in the Gateway's namespace.

@@ -4,7 +4,7 @@ import type { ObjectReference } from '../common/gateway-api.js';
 import { type Instance, type Resources, warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { matchesSelector } from '../common/label-selector.js';
-import { GATEWAY_GROUP } from './conditions.js';
+import { GATEWAY_GROUP } from './status/conditions.js';
 import type { Listener, ObjectName } from './types.js';
 
 /** The object of this kind that a parentRef names, if any. */

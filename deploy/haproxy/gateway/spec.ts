@@ -1,15 +1,15 @@
 import { objectKey, warn } from '../common/instance.js';
 import { checkListenerAccess } from './access.js';
-import { claimAddresses } from './addresses.js';
+import { claimAddresses } from './service/addresses.js';
 import { servedGatewayClass } from './class.js';
-import { publishClientCertificate } from './client-certificate.js';
-import { readValidations } from './client-validation.js';
+import { publishClientCertificate } from './tls/client-certificate.js';
+import { readValidations } from './tls/client-validation.js';
 import { limitGatewaySize } from './limits.js';
-import { conflictOf, readListeners } from './listeners.js';
-import { isSupported, terminatesTls } from './protocols.js';
-import { routabilityProblem } from './routability.js';
-import { readInfrastructure } from './service-metadata.js';
-import { readCertificates, useCertificates } from './tls.js';
+import { conflictOf, readListeners } from './listeners/listeners.js';
+import { isSupported, terminatesTls } from './listeners/protocols.js';
+import { routabilityProblem } from './service/routability.js';
+import { readInfrastructure } from './service/metadata.js';
+import { readCertificates, useCertificates } from './tls/tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec } from './types.js';
 import { warnAboutUnknownFields } from './unknown-fields.js';
 

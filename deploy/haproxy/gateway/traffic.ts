@@ -2,9 +2,9 @@
 import type { TrafficFailure, TrafficListener } from 'rendergate';
 import type { Instance } from '../common/instance.js';
 import { causeAndFix, declareFault, gatewayEntryPoint } from '../common/traffic.js';
-import { keptHostsOf } from './kept-hosts.js';
-import { isValid } from './listeners.js';
-import { isStream, usesTls } from './protocols.js';
+import { keptHostsOf } from './hosts/kept-hosts.js';
+import { isValid } from './listeners/listeners.js';
+import { isStream, usesTls } from './listeners/protocols.js';
 import type { ListenerSpec, ObjectName, PortState, Problem } from './types.js';
 
 interface Context {

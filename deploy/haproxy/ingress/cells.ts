@@ -3,9 +3,9 @@ import type { Rank } from '../common/cells.js';
 import type { CookieIdentity } from '../features/affinity/feature.js';
 import type { Snippet } from '../features/nginx-snippets/model.js';
 import type { SecretFile } from '../tls/secret-files.js';
-import type { CanaryPlan } from './canary-types.js';
-import type { PassthroughHost } from './passthrough.js';
-import type { ServerSnippetClaim } from './server-snippets.js';
+import type { CanaryPlan } from './canary/types.js';
+import type { PassthroughHost } from './hosts/passthrough.js';
+import type { ServerSnippetClaim } from './snippets/server-snippets.js';
 import type { CanaryClaim, ClientAuthClaim, IngressPlan } from './types.js';
 
 declare module '../common/cells.js' {

@@ -1,7 +1,7 @@
 // Limits that depend only on the Ingress, so that no other object can make it exceed them later.
 import { fail } from 'rendergate';
 import { routeKey } from './claims.js';
-import { hasExactEntry, markerKey } from './marked-sites.js';
+import { hasExactEntry, markerKey } from './paths/marked-sites.js';
 import type { IngressRules } from './types.js';
 
 /** Just below the default of render.maxInstanceBytes. */

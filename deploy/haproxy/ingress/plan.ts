@@ -8,24 +8,24 @@ import { cookieIdentity } from '../features/affinity/feature.js';
 import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
 import { publishExternalAuth } from '../features/external-auth/policy.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
-import { publishCanary } from './canary.js';
+import { publishCanary } from './canary/canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
-import { publishClientAuth } from './client-auth.js';
-import { requireErrorPages } from './error-pages.js';
+import { publishClientAuth } from './tls/client-auth.js';
+import { requireErrorPages } from './backends/error-pages.js';
 import { warnAboutHeaderSize } from './header-size.js';
-import { readAliases } from './host-aliases.js';
-import { hasWholeHost, mayServe, permittedRules } from './host-ownership.js';
-import { withImplicitDefault } from './implicit-default.js';
-import { claimMarker, hasExactEntry } from './marked-sites.js';
-import { defaultHosts } from './route-patterns.js';
+import { readAliases } from './hosts/aliases.js';
+import { hasWholeHost, mayServe, permittedRules } from './hosts/ownership.js';
+import { withImplicitDefault } from './backends/implicit-default.js';
+import { claimMarker, hasExactEntry } from './paths/marked-sites.js';
+import { defaultHosts } from './paths/route-patterns.js';
 import { readRules } from './rules.js';
-import { publishServerSnippet } from './server-snippets.js';
-import { publishBalancing } from './shared-balancing.js';
-import { publishTls } from './tls.js';
+import { publishServerSnippet } from './snippets/server-snippets.js';
+import { publishBalancing } from './backends/shared-balancing.js';
+import { publishTls } from './tls/tls.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 import { warnAboutUnusedRouting } from './unused-annotations.js';
-import { denyDamagedUpstreamSecret, publishUpstreamTls } from './upstream.js';
+import { denyDamagedUpstreamSecret, publishUpstreamTls } from './backends/upstream.js';
 
 /** Validates an Ingress, then publishes its plan and its claims to routes, certificates and hosts. */
 export function publishIngress(instance: IngressInstance): void {

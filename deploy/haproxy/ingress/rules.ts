@@ -8,10 +8,10 @@ import type { IngressPath } from '../common/kubernetes.js';
 import { groupCount, literalPrefix, REGEX_SYNTAX, regexProblem } from '../common/regex.js';
 import { isChallengePath, MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
 import { separateChallenges } from './acme.js';
-import { addBackend } from './backend-refs.js';
+import { addBackend } from './backends/refs.js';
 import { routeKey } from './claims.js';
 import { checkPathsLength } from './limits.js';
-import { matchOf, parsePathType, pathMatchingOf } from './path-types.js';
+import { matchOf, parsePathType, pathMatchingOf } from './paths/path-types.js';
 import type { BackendRef, IngressInstance, IngressPlan, IngressRules, PathRule } from './types.js';
 
 /**

@@ -7,11 +7,11 @@ import { isChallengePath, parsePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
-import { servedAliases } from './host-aliases.js';
-import { matchOf } from './path-types.js';
-import { activeRoutes, defaultHosts } from './route-patterns.js';
-import { ADD_SLASH, slashEntries } from './trailing-slash.js';
-import { unroutedBackend, unroutedHosts } from './server-snippets.js';
+import { servedAliases } from './hosts/aliases.js';
+import { matchOf } from './paths/path-types.js';
+import { activeRoutes, defaultHosts } from './paths/route-patterns.js';
+import { ADD_SLASH, slashEntries } from './paths/trailing-slash.js';
+import { unroutedBackend, unroutedHosts } from './snippets/server-snippets.js';
 import type { IngressInstance, IngressPlan, PathRule } from './types.js';
 
 type Reader = Pick<IngressInstance, 'item' | 'renderSubject' | 'shared' | 'traffic' | 'extraContext'>;

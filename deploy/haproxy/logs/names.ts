@@ -4,12 +4,12 @@ import { identifier } from 'rendergate';
 import { backendCopies } from '../backend-tls/identities.js';
 import type { Instance } from '../common/instance.js';
 import { routeKindOf } from '../common/route-kinds.js';
-import { canaryBackendNames } from '../ingress/canary-backends.js';
-import { hasCanary } from '../ingress/canary.js';
+import { canaryBackendNames } from '../ingress/canary/backends.js';
+import { hasCanary } from '../ingress/canary/canary.js';
 import { ingressPlanOf } from '../ingress/claims.js';
-import { hostRedirects } from '../ingress/host-aliases.js';
-import { NO_SERVICE } from '../ingress/implicit-default.js';
-import { unroutedBackend } from '../ingress/server-snippets.js';
+import { hostRedirects } from '../ingress/hosts/aliases.js';
+import { NO_SERVICE } from '../ingress/backends/implicit-default.js';
+import { unroutedBackend } from '../ingress/snippets/server-snippets.js';
 import { routePlanOf } from '../routes/cells.js';
 import { streamPlanOf } from '../streams/plan.js';
 

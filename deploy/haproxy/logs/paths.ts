@@ -1,8 +1,8 @@
 // The paths by which requests reach the backends of an Ingress. HAProxy's lookup does not tell which of them matched, so
 // the exporter of spans finds that one, for `http.route`.
 import { backendNameAt, ingressPlanOf } from '../ingress/claims.js';
-import { routeMatch } from '../ingress/locations.js';
-import { activeRoutes } from '../ingress/route-patterns.js';
+import { routeMatch } from '../ingress/snippets/locations.js';
+import { activeRoutes } from '../ingress/paths/route-patterns.js';
 import type { Instance } from '../common/instance.js';
 import type { PathRule } from '../ingress/types.js';
 import { tracingSettings } from './tracing.js';

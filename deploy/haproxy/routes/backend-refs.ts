@@ -15,7 +15,7 @@ import { CORS_MARKER } from '../features/cors/model.js';
 import type { Filters } from '../features/filter.js';
 import { MAX_TIMEOUT } from '../features/timeouts/filter.js';
 import { IDLE_MARKER } from '../features/timeouts/model.js';
-import { GATEWAY_GROUP } from '../gateway/conditions.js';
+import { GATEWAY_GROUP } from '../gateway/status/conditions.js';
 import type { RouteBackend, RouteInstance } from './types.js';
 
 const MAX_WEIGHT = 1000000;

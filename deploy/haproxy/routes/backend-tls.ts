@@ -10,8 +10,8 @@ import type { Instance } from '../common/instance.js';
 import type { ObjectWith, Optional, Unchecked } from '../common/kubernetes.js';
 import type { RouteProblem } from '../common/problems.js';
 import { isGranted } from '../common/reference-grants.js';
-import { UNUSABLE_IDENTITY } from '../gateway/client-certificate.js';
-import { GATEWAY_GROUP } from '../gateway/conditions.js';
+import { UNUSABLE_IDENTITY } from '../gateway/tls/client-certificate.js';
+import { GATEWAY_GROUP } from '../gateway/status/conditions.js';
 import type { Attachment, RouteParent, RoutePlan, RouteSite } from './types.js';
 
 type BackendRef = ObjectReference & Unchecked<{ port: number }>;

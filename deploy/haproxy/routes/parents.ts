@@ -4,8 +4,8 @@ import { intersectHostnames } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { describeProblem, reportProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
-import { GATEWAY_GROUP } from '../gateway/conditions.js';
-import { type ParentNamespaces, routeHostProblems } from '../gateway/host-ownership.js';
+import { GATEWAY_GROUP } from '../gateway/status/conditions.js';
+import { type ParentNamespaces, routeHostProblems } from '../gateway/hosts/ownership.js';
 import {
   allowsNamespace,
   keyOf,

@@ -2,7 +2,7 @@ import { unique } from 'rendergate';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import { describeProblem, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
-import { condition } from '../gateway/conditions.js';
+import { condition } from '../gateway/status/conditions.js';
 import type { Condition, StatusVariants } from '../gateway/types.js';
 import type { Attachment, RouteFindings, RouteInstance } from './types.js';
 

@@ -10,7 +10,7 @@ import { DELEGATED_PATHS, detour, hostOf, namespaceOf, OUTSIDER, type Route, typ
 export const ROWS = new Map(ALL_ROWS.map((row) => [row.name, row]));
 export const FILTER_TYPES = Object.keys(loadModule<{ allFilters(): object }>('policy/filter-table').allFilters());
 export const PROTOCOLS = Object.keys(
-  loadModule<{ KINDS_BY_PROTOCOL: object }>('gateway/route-kinds').KINDS_BY_PROTOCOL,
+  loadModule<{ KINDS_BY_PROTOCOL: object }>('gateway/listeners/route-kinds').KINDS_BY_PROTOCOL,
 );
 export const KINDS = Object.values(
   loadModule<{ ROUTE_KINDS: Record<string, { kind: string }> }>('common/route-kinds').ROUTE_KINDS,

@@ -1,4 +1,4 @@
-// Canaries. ingress/canary.ts finds those of a backend.
+// Canaries. ingress/canary/canary.ts finds those of a backend.
 import type { Upstream } from '../../backend/model.js';
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS } from './annotations.js';

@@ -1,4 +1,4 @@
-// Client certificates of Ingresses. ingress/client-auth.ts decides which CA a host uses.
+// Client certificates of Ingresses. ingress/tls/client-auth.ts decides which CA a host uses.
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS } from './annotations.js';
 

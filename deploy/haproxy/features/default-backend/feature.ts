@@ -49,7 +49,7 @@ declare module '../../backend/model.js' {
   }
 }
 
-/** ingress/default-backend.ts translates the annotation. */
+/** ingress/backends/default-backend.ts translates the annotation. */
 export const DEFAULT_BACKEND = {
   annotations: ANNOTATIONS,
   origin: 'default-backend',

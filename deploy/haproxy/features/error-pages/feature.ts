@@ -77,7 +77,7 @@ export const ERROR_PAGE_REQUEST = {
   isAccessNeutral: true,
 } satisfies Feature;
 
-/** ingress/error-pages.ts translates the annotation. */
+/** ingress/backends/error-pages.ts translates the annotation. */
 export const ERROR_PAGES = {
   annotations: ANNOTATIONS,
   origin: 'custom-http-errors',

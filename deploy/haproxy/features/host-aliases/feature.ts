@@ -1,4 +1,4 @@
-// Further names of a host. ingress/host-aliases.ts decides which Ingress gets a name.
+// Further names of a host. ingress/hosts/aliases.ts decides which Ingress gets a name.
 import { unique } from 'rendergate';
 import { parseHost } from '../../common/hostnames.js';
 import type { Annotation, ParseContext } from '../../values/annotation.js';

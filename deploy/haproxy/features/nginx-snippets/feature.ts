@@ -1,4 +1,4 @@
-// ingress-nginx's snippets. ingress/messages.ts turns them into header changes and fixed responses.
+// ingress-nginx's snippets. ingress/backends/messages.ts turns them into header changes and fixed responses.
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import type { Feature } from '../feature.js';
 import { parseSnippet } from './directives.js';

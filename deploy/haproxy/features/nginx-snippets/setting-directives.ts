@@ -1,4 +1,4 @@
-// Directives that set what an annotation sets too. ingress/snippet-settings.ts applies them.
+// Directives that set what an annotation sets too. ingress/snippets/settings.ts applies them.
 import { quote } from '../../common/fields.js';
 import { SAME_IN_NGINX } from '../../common/instance.js';
 import type { ParseContext } from '../../values/annotation.js';

@@ -1,4 +1,4 @@
-// TLS passthrough. ingress/passthrough.ts decides which hosts are passed through.
+// TLS passthrough. ingress/hosts/passthrough.ts decides which hosts are passed through.
 import type { Annotation, ParseContext } from '../../values/annotation.js';
 import { isNginxTrue, parseBoolean } from '../../values/basic.js';
 import { hasSourceRanges } from '../../values/migration.js';

@@ -1,4 +1,4 @@
-// How HAProxy chooses and reaches a server. ingress/upstream.ts looks the servers up.
+// How HAProxy chooses and reaches a server. ingress/backends/upstream.ts looks the servers up.
 import { text } from 'rendergate';
 import type { LogFormat, Rule, Upstream } from '../../backend/model.js';
 import { SAME_IN_NGINX, warn } from '../../common/instance.js';

@@ -1,0 +1,74 @@
+import type { Fault } from 'rendergate';
+import { rankOf } from '../../common/claims.js';
+import type { Gateway } from '../../common/gateway-api.js';
+import { objectKey } from '../../common/instance.js';
+import { checkListenerAccess } from '../access.js';
+import { servedGatewayClass } from '../class.js';
+import { markForeignListeners } from '../hosts/ownership.js';
+import { limitCertificateNames, limitReferences } from '../limits.js';
+import { checkSetSize } from './limits.js';
+import { readListeners } from '../listeners/listeners.js';
+import { allowsNamespace, keyOf, parentName, warnIfGatewayMissing } from '../parent-gateway.js';
+import { terminatesTls } from '../listeners/protocols.js';
+import { readCertificates, useCertificates } from '../tls/tls.js';
+import type { ListenerSetInstance, ListenerSpec, ObjectName, Problem } from '../types.js';
+import { warnAboutUnknownFields } from '../unknown-fields.js';
+
+/** Validates a ListenerSet whose Gateway belongs to this controller. Only an allowed set is passed on to the Gateway. */
+export function publishListenerSetSpec(instance: ListenerSetInstance): void {
+  const { item, renderSubject, resources, shared } = instance;
+  const parent = parentName(item.spec?.parentRef, 'Gateway', renderSubject.namespace);
+  if (!parent) return;
+  const gateway = resources.gateways.find(parent.namespace, parent.name);
+  if (!gateway || !servedGatewayClass({ ...instance, item: gateway })) {
+    return warnIfGatewayMissing(instance, 'spec.parentRef', parent);
+  }
+  const key = objectKey(instance);
+  const listeners = tryReadListeners(instance, parent);
+  warnAboutUnknownFields(instance);
+  const valid = 'reason' in listeners ? [] : listeners;
+  const rejected = checkListenerAccess(instance, 'ListenerSet', 'its listeners are not served', valid);
+  if (!isAllowed(instance, gateway, parent)) {
+    const message = `spec.parentRef: Gateway ${keyOf(parent)} does not allow this namespace; check its allowedListeners`;
+    return shared.publish('listener-set', key, { parent, rejected: { reason: 'NotAllowed', message } });
+  }
+  if ('reason' in listeners) return shared.publish('listener-set', key, { parent, rejected: listeners });
+  markForeignListeners(instance, parent.namespace, listeners);
+
+  // Its listeners keep their hostnames, whose requests must not reach the routes of a less specific listener.
+  if (rejected) for (const listener of listeners) listener.rejected ??= rejected;
+  // Any listener can lose a conflict, so the certificates of one must not depend on another.
+  const certificates = listeners.map((listener) => {
+    const secure = terminatesTls(listener) ? [{ listener, candidates: readCertificates(instance, listener) }] : [];
+    return useCertificates(instance, listener.port, secure, true);
+  });
+  limitReferences(listeners);
+  limitCertificateNames(instance, listeners, certificates);
+  shared.publish('listener-set', key, { parent, ...(rejected && { rejected }) });
+  shared.publish(`listener sets of ${keyOf(parent)}`, key, { key, rank: setRank(instance), listeners, certificates });
+}
+
+/** The standard orders sets of one age by "namespace/name". */
+function setRank(instance: ListenerSetInstance): string {
+  return rankOf(instance).replace(/ (\S+)$/, '/$1');
+}
+
+function isAllowed(instance: ListenerSetInstance, { spec }: Gateway, parent: ObjectName): boolean {
+  const { from, selector } = spec?.allowedListeners?.namespaces ?? {};
+  return allowsNamespace(instance, { from: from ?? 'None', ...(selector && { selector }) }, parent.namespace);
+}
+
+/** A fault denies only changes of the set itself, so that a stored set cannot hold back its Gateway. */
+function tryReadListeners(instance: ListenerSetInstance, parent: ObjectName): ListenerSpec[] | Problem {
+  try {
+    checkSetSize(instance.item);
+    return readListeners(instance, parent);
+  } catch (error) {
+    const { field, reason, given, expected = '', fix = 'correct the value' } = error as Fault;
+    if (field === undefined) throw error;
+    const message = `${field}: ${reason}; ${fix}`;
+    const deny = { field, reason, value: given, expected, fix, ownChangesOnly: true, keepPrevious: true };
+    instance.event('Warning', 'Invalid', `${objectKey(instance)}: ${message}`, { deny });
+    return { reason: 'Invalid', message };
+  }
+}

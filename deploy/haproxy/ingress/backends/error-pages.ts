@@ -1,0 +1,59 @@
+import { accessSettings } from '../../annotations/access.js';
+import type { Settings } from '../../annotations/table.js';
+import type { Target, Upstream } from '../../backend/model.js';
+import { lookUpServers } from '../../backend/servers.js';
+import { protocolOf, upstreamOf } from '../../backend/upstream.js';
+import { type Instance, warn } from '../../common/instance.js';
+import { requireScript } from '../../common/lua.js';
+import { type ErrorPages, errorPageService, PAGES_SCRIPT } from '../../features/error-pages/feature.js';
+import type { BackendDraft } from './draft.js';
+import { firstPortOf, routeNamesOf, withConsequence } from './default-backend.js';
+
+/** The script stays loaded while the Service with the pages is missing, so that planning reads no Service. */
+export function requireErrorPages({ shared, extraContext }: Instance, settings: Settings): void {
+  const hasPages = settings.defaultBackend !== undefined || errorPageService(extraContext) !== undefined;
+  if (settings.customHttpErrors && hasPages) requireScript(shared, PAGES_SCRIPT);
+}
+
+/**
+ * The Service that has the pages for custom-http-errors. Tells the author about the errors that get no page.
+ * @param defaultBackend That of the Ingress.
+ */
+export function errorPagesUpstream(
+  instance: Instance,
+  settings: Settings,
+  defaultBackend: Target | undefined,
+): Upstream | undefined {
+  if (!settings.customHttpErrors || settings.blocked) return undefined;
+  const shared = errorPageService(instance.extraContext);
+  const target = defaultBackend ?? (shared && firstPortOf(instance, shared, 'errorPageService'));
+  if (!target) {
+    warn(instance, 'AnnotationIgnored', 'custom-http-errors is ignored: it needs a Service in default-backend');
+    return undefined;
+  }
+  const own = settings.customHttpErrors.filter((code) => isSentByProxy(code, settings));
+  if (own.length > 0) {
+    warn(
+      instance,
+      'ErrorPagesLimited',
+      `custom-http-errors does not replace a ${own.join(', ')} that HAProxy itself sends`,
+    );
+  }
+  const { servers } = lookUpServers(withConsequence(instance, 'errors get no page'), target);
+  return upstreamOf(instance, target, servers, settings.nginx ? 'http' : protocolOf(instance, target));
+}
+
+/** HAProxy runs no script for a response of its own. */
+function isSentByProxy(code: number, settings: Settings): boolean {
+  if (code === 401 || code === 403 || code === 429) return accessSettings(settings).length > 0;
+  return code === 413 ? settings.bodySizeMax !== undefined : code >= 502 && code <= 504;
+}
+
+export function errorPagesOf(instance: Instance, draft: BackendDraft): ErrorPages | undefined {
+  const { customHttpErrors: codes } = draft.settings;
+  if (!codes || !draft.errorPages) return undefined;
+  // The servers of a canary without a backend have the weight 0, so HAProxy does not count them.
+  const hasCanaryServers = draft.canaries.length > 0 && !instance.extraContext.canaryBackends;
+  const coversNoServers = codes.includes(503) && !hasCanaryServers;
+  return { codes, coversNoServers, route: routeNamesOf(instance, draft) };
+}

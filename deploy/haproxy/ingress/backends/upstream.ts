@@ -1,0 +1,114 @@
+import { fail } from 'rendergate';
+import { annotationField, type Settings } from '../../annotations/table.js';
+import type { Target, Upstream } from '../../backend/model.js';
+import { lookUpServers, withStableIds } from '../../backend/servers.js';
+import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../../backend/upstream.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { withHttp1WebSockets } from '../../features/upstream/feature.js';
+import {
+  denyDamagedFile,
+  publishCaFile,
+  publishClientFile,
+  readClientCertificate,
+  readOwnCa,
+  SECRET_MISSING,
+} from '../../tls/secret-files.js';
+import { resolveAsNginx } from './nginx-services.js';
+import type { BackendRef, IngressInstance } from '../types.js';
+
+export function targetOf({ renderSubject }: Instance, { service, port }: BackendRef): Target {
+  return { namespace: renderSubject.namespace, service, port };
+}
+
+/** The target to look up servers for. Unlike `targetOf`, it can read Services. */
+export function resolvedTargetOf(instance: Instance, ref: BackendRef, viaClusterIp = false): Target {
+  const target = targetOf(instance, ref);
+  return ref.nginx ? resolveAsNginx(instance, target, viaClusterIp) : target;
+}
+
+export function ingressUpstream(instance: Instance, ref: BackendRef, settings: Settings): Upstream {
+  if (settings.blocked) return emptyUpstream(targetOf(instance, ref));
+  const target = resolvedTargetOf(instance, ref, settings.serviceUpstream);
+  const { servers: found, ...rest } = lookUpServers(instance, target, settings.serviceUpstream);
+  const servers = settings.upstreamHashBy || settings.loadBalance?.usesIds ? withStableIds(found) : found;
+  // ingress-nginx does not read appProtocol.
+  const protocol = settings.backendProtocol ?? (settings.nginx ? 'http' : protocolOf(instance, target));
+  const { proxySslName: name, proxySslServerName: sni } = settings;
+  if (!usesTls(protocol)) {
+    if (settings.proxySslSecret || settings.proxySslVerify || name || sni) {
+      warn(
+        instance,
+        'AnnotationIgnored',
+        `proxy-ssl-* is ignored for ${target.service}: backend-protocol has no TLS`,
+        SAME_IN_NGINX,
+      );
+    }
+    return { ...upstreamOf(instance, target, servers, protocol), ...rest };
+  }
+  const files = tlsFilesOf(instance, settings);
+  if (!files) return { ...emptyUpstream(target), problem: 'the Secret of proxy-ssl-secret cannot be used' };
+  const upstream = { ...upstreamOf(instance, target, servers, protocol, { ...files, name, sni }), ...rest };
+  return settings.backendProtocol === 'h2-tls' ? withHttp1WebSockets(upstream) : upstream;
+}
+
+/** Publishes the files of the Secret that proxy-ssl-secret names. */
+export function publishUpstreamTls(instance: IngressInstance, { proxySslSecret: secret }: Settings): void {
+  if (!secret) return;
+  const { namespace } = instance.renderSubject;
+  if ((secret.namespace ?? namespace) !== namespace) {
+    fail(annotationField(instance, 'proxySslSecret'), 'names a Secret in another namespace', {
+      expected: `a Secret in the namespace ${namespace}`,
+      fix: `copy the Secret to ${namespace} and name the copy`,
+    });
+  }
+  const ca = publishCaFile(instance, secret.name, namespace, 'servers');
+  const files = { ca, client: publishClientFile(instance, secret.name) };
+  instance.shared.publish('upstream-tls', `${namespace}/${secret.name}`, files);
+}
+
+/** Warns and returns undefined if a file is not available. The backend must then have no servers. */
+function tlsFilesOf(
+  instance: IngressInstance,
+  { proxySslSecret: secret, proxySslVerify: verify }: Settings,
+): UpstreamTls | undefined {
+  if (!secret) {
+    if (!verify) return {};
+    fail(annotationField(instance, 'proxySslVerify'), 'has no CA to verify the server with', {
+      expected: 'the annotation proxy-ssl-secret as well',
+      fix: 'set proxy-ssl-secret to a Secret that has ca.crt',
+    });
+  }
+  const key = `${instance.renderSubject.namespace}/${secret.name}`;
+  const files = instance.shared.select('routing', 'upstream-tls', key);
+  const problem = files ? (files.client.problem ?? (verify && files.ca.problem)) : SECRET_MISSING;
+  if (!files || problem) {
+    warn(instance, 'BackendSecretUnusable', `requests get a 503: Secret ${key} ${problem}`, {
+      differs: problem !== SECRET_MISSING,
+    });
+    return undefined;
+  }
+  if (verify && files.ca.warning) warn(instance, 'CaIncomplete', `Secret ${key} ${files.ca.warning}`, SAME_IN_NGINX);
+  if (!verify && !files.client.path) {
+    warn(
+      instance,
+      'AnnotationIgnored',
+      'proxy-ssl-secret is ignored: it has no tls.crt, and proxy-ssl-verify is off',
+      SAME_IN_NGINX,
+    );
+  }
+  return { caFile: verify ? files.ca.path : undefined, clientFile: files.client.path };
+}
+
+/** Applies denyDamagedFile to the parts of proxy-ssl-secret that the settings use. */
+export function denyDamagedUpstreamSecret(
+  instance: Instance,
+  { proxySslSecret: secret, proxySslVerify }: Settings,
+): void {
+  if (!secret) return;
+  const client = readClientCertificate(instance, secret.name);
+  if (client.problem && client.fix) {
+    instance.shared.publish('unusable-secret', `${instance.renderSubject.namespace}/${secret.name}`, client.problem);
+  }
+  const content = proxySslVerify && !client.problem ? readOwnCa(instance, secret.name) : client;
+  denyDamagedFile(instance, annotationField(instance, 'proxySslSecret'), secret.name, content);
+}

@@ -1,0 +1,80 @@
+// A canary gets a copy of the main Ingress's backend, with its own servers. So every rule of the main Ingress applies,
+// and HAProxy balances within the Service that the frontend has chosen (features/canary/frontend-canary.eta).
+import { identifier, sha256, unique } from 'rendergate';
+import type { Backend, Policy, Upstream } from '../../backend/model.js';
+import { lastResortOf } from '../../backend/servers.js';
+import { spellingsOf } from '../../backend/trusted-headers.js';
+import type { Rank } from '../../common/cells.js';
+import { namespaceOf, ownerOf, parseRank } from '../../common/claims.js';
+import { type Instance, warn } from '../../common/instance.js';
+import type { ServedCanary } from './types.js';
+import { backendNameAt } from '../claims.js';
+import { routesTo } from '../paths/route-patterns.js';
+import { sessionCookieName } from '../backends/shared-balancing.js';
+import type { CanaryBackend, CanaryClaim, IngressInstance, IngressPlan } from '../types.js';
+
+export type RouteReader = Pick<Instance, 'shared' | 'extraContext'>;
+
+/** src/config/shipped-contract.ts has the form. A Service port's name has four fields, so none can be the same. */
+export function canaryBackendName(main: string, { service, port, serviceUpstream }: CanaryBackend): string {
+  return `${main}_canary-${sha256(`${service} ${port} ${serviceUpstream ?? false}`).slice(0, 8)}`;
+}
+
+/** Starts the keys of a canary Ingress in canary.map and canary-patterns.map. */
+export function canaryKey(rank: Rank): string {
+  return identifier(namespaceOf(rank), parseRank(rank).name);
+}
+
+/** @param key A `routeKey`, or "=HOST" for a default backend. */
+export function canaryClaim({ shared }: Pick<Instance, 'shared'>, rank: Rank, key: string): CanaryClaim | undefined {
+  return shared.select('routing', 'canary', `${namespaceOf(rank)} ${key}`);
+}
+
+/** What a route's entry in a map has after its backend: "|CANARY BACKEND|CANARY KEY|SESSION COOKIE", or nothing. */
+export function canaryFields(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
+  const [claim, ref] = [canaryClaim(reader, plan.rank, key), plan.backends[backend]];
+  if (!claim || !ref || !reader.extraContext.canaryBackends) return '';
+  const cookie = sessionCookieName(reader, plan, ref);
+  return ['', canaryBackendName(ref.name, claim.backend), canaryKey(claim.rank), ...(cookie ? [cookie] : [])].join('|');
+}
+
+/** The value of a route's entry in a map. */
+export function routeValue(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
+  return backendNameAt(plan, backend) + canaryFields(reader, plan, key, backend);
+}
+
+/** The names that the canaries of one backend can have. */
+export function canaryBackendNames(reader: RouteReader, plan: IngressPlan, backend: number): string[] {
+  const claims = routesTo(reader, plan, backend).flatMap(({ key }) => canaryClaim(reader, plan.rank, key) ?? []);
+  return unique(claims.map((claim) => canaryBackendName(backendNameAt(plan, backend), claim.backend)));
+}
+
+/** The frontend sends no request to a canary backend that does not exist or has no servers. */
+export function canaryBackends(instance: IngressInstance, main: Backend, canaries: ServedCanary[]): Backend[] {
+  const { policy } = main;
+  if (policy.blocked) return [];
+  const spoofable = canaries.filter(({ header }) => header !== null && isSetByAuthentication(policy, header));
+  for (const { rank, header } of spoofable) {
+    const cause = `the authentication service sets ${header} after the Service has been chosen`;
+    warn(instance, 'CanarySettingIgnored', `the canary ${ownerOf(rank)} gets no requests: ${cause}`);
+  }
+  const upstreams = new Map(canaries.map(({ backend, upstream }) => [canaryBackendName(main.name, backend), upstream]));
+  for (const { backend } of spoofable) upstreams.delete(canaryBackendName(main.name, backend));
+  const clientLimits = policy.clientLimits && { ...policy.clientLimits, sharedWith: main.name };
+  return [...upstreams].map(([name, upstream]) => ({
+    name,
+    policy: { ...policy, clientLimits },
+    upstream: withMainAsLastResort(upstream, main.upstream),
+  }));
+}
+
+function isSetByAuthentication({ externalAuth, furtherAuth = [] }: Policy, header: string): boolean {
+  const copied = [externalAuth, ...furtherAuth.map(({ check }) => check)].flatMap((one) => one?.copiedHeaders ?? []);
+  return copied.some((name) => spellingsOf(name).hint === spellingsOf(header).hint);
+}
+
+/** While all of the canary's endpoints are ejected, its requests go to the main Service. */
+function withMainAsLastResort(canary: Upstream, main: Upstream | undefined): Upstream {
+  const isAlike = main !== undefined && String(main.options) === String(canary.options);
+  return isAlike ? { ...canary, lastResort: lastResortOf(main) } : canary;
+}

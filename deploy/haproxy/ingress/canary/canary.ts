@@ -1,0 +1,190 @@
+// A canary Ingress takes some of the requests for routes of a main Ingress. It only publishes claims. The main Ingress
+// writes its servers, as canary-backends.ts or canary-servers.ts describes.
+import { fail } from 'rendergate';
+import { accessSettings } from '../../annotations/access.js';
+import { annotationField, type Settings } from '../../annotations/table.js';
+import { serversOf } from '../../backend/servers.js';
+import { serviceTitle } from '../../backend/service-refs.js';
+import { type Rank, winnerOf } from '../../common/cells.js';
+import { isOtherNamespace, ownerOf, parseRank } from '../../common/claims.js';
+import { objectKey, SAME_IN_NGINX, silenced, warn } from '../../common/instance.js';
+import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
+import { WEIGHT_SCALE } from '../../features/canary/feature.js';
+import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
+import { canaryBackendName, canaryClaim } from './backends.js';
+import { selectionEntries } from './selection.js';
+import { serverEntries } from './servers.js';
+import { backendNameAt, defaultServiceOf, routeKey } from '../claims.js';
+import { defaultHosts } from '../paths/route-patterns.js';
+import { pathTypeOf } from '../traffic.js';
+import type { CanaryPlan, MapEntry, ServedCanary } from './types.js';
+import type { CanaryBackend, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from '../types.js';
+import { ingressUpstream, resolvedTargetOf, targetOf } from '../backends/upstream.js';
+
+/** Publishes the claims of a canary. They are keyed by namespace, so that it cannot take another tenant's requests. */
+export function publishCanary(instance: IngressInstance, settings: Settings, rules: IngressRules, rank: Rank): void {
+  const {
+    shared,
+    renderSubject: { namespace },
+  } = instance;
+  const { canaryWeight: weight = 0, canaryWeightTotal: total = 100 } = settings;
+  // ingress-nginx sends all requests to such a canary.
+  if (weight > total && !annotationField(instance, 'canaryWeight').includes(NGINX_PREFIX)) {
+    fail(annotationField(instance, 'canaryWeight'), 'is greater than the total weight', {
+      expected: `a whole number from 0 to ${total}`,
+      fix: 'lower the weight, or raise canary-weight-total',
+    });
+  }
+  if (settings.blocked) return;
+  const {
+    canaryHeader: header = null,
+    canaryHeaderValue: value = null,
+    canaryHeaderPattern: pattern = null,
+    canaryCookie: cookie = null,
+  } = settings;
+  const selection = { cookie, header, pattern, value };
+  const access = accessSettings(settings);
+  const backends = rules.backends.map((one): CanaryBackend =>
+    settings.serviceUpstream ? { ...one, serviceUpstream: true } : one,
+  );
+  const claims = [
+    ...rules.hosts.flatMap(({ host, routes }) =>
+      routes.map((route) => ({ host, key: routeKey(host, route), index: route.backend })),
+    ),
+    ...defaultHosts(rules).map((host) => ({ host, key: `=${host}`, index: rules.fallback ?? 0 })),
+  ];
+  for (const { host, key, index } of claims) {
+    const backend = backends[index];
+    if (!backend) continue;
+    shared.publish('canary-host', `${namespace} ${host}`, true);
+    shared.publish('canary', `${namespace} ${key}`, { access, backend, rank, ...selection }, { rank, title: null });
+  }
+  const threshold = Math.ceil((Math.min(weight, total) * WEIGHT_SCALE) / total);
+  shared.publish('canary-plan', objectKey(instance), {
+    backends,
+    keys: claims.map(({ key }) => key),
+    rank,
+    selection,
+    threshold,
+  });
+}
+
+export function hasCanary({ shared, renderSubject }: IngressInstance, { hosts }: IngressPlan): boolean {
+  const names = hosts.length === 0 ? ['*'] : hosts.map(({ host }) => host);
+  return names.some((host) => shared.select('routing', 'canary-host', `${renderSubject.namespace} ${host}`));
+}
+
+/**
+ * The canaries of a backend, each with its servers and the indexes of its routes.
+ * @param settings Those of the main Ingress.
+ */
+export function canariesOf(
+  instance: IngressInstance,
+  { rank }: IngressPlan,
+  routes: { key: string }[],
+  settings: Settings,
+): ServedCanary[] {
+  const canaries = new Map<string, CanaryClaim & { routes: number[] }>();
+  routes.forEach(({ key }, index) => {
+    const canary = canaryClaim(instance, rank, key);
+    if (!canary) return;
+    if (canary.access.some((setting) => !(setting in settings))) {
+      const message = `the canary ${ownerOf(canary.rank)} gets no requests: it has an access rule that this Ingress lacks`;
+      return warn(instance, 'CanarySettingIgnored', message);
+    }
+    const { name } = canary.backend;
+    canaries.set(name, { ...canary, routes: [...(canaries.get(name)?.routes ?? []), index] });
+  });
+  return [...canaries.values()].map((canary) => {
+    // The canary reports the problems of its Service itself.
+    const own = { ...settings, serviceUpstream: canary.backend.serviceUpstream ?? false };
+    return { ...canary, upstream: ingressUpstream(silenced(instance), canary.backend, own) };
+  });
+}
+
+/** The entries of canary.map for a canary Ingress. */
+export function canaryEntries(instance: IngressInstance): MapEntry[] {
+  const plan = instance.shared.select('routing', 'canary-plan', objectKey(instance));
+  if (!plan) return [];
+  const mains = new Map<Rank, Map<string, string>>();
+  for (const key of plan.keys) {
+    const main = mainOf(instance, plan, key);
+    if (main === undefined) continue;
+    const backends = mains.get(main) ?? backendsByRoute(winnerOf(instance.shared, 'routing', 'plan', ownerOf(main)));
+    mains.set(main, backends);
+    declareCanary(instance, plan, key, backends.get(key));
+  }
+  for (const main of mains.keys()) warnAboutOwnSettings(instance, parseRank(main).name);
+  const event: IngressInstance['event'] = (type, reason, message, options) =>
+    instance.event(type, reason, message.replace('get a 503', 'go to the main Service'), options);
+  // This also reports the problems of the Services.
+  const found = plan.backends.map((backend) => {
+    const target = resolvedTargetOf(instance, backend, backend.serviceUpstream);
+    return { backend, servers: serversOf({ ...instance, event }, target, backend.serviceUpstream) };
+  });
+  if (instance.extraContext.canaryBackends) return selectionEntries(plan);
+  return found.flatMap(({ backend, servers }) => serverEntries(backend, plan.threshold, servers));
+}
+
+function backendsByRoute(plan: IngressPlan): Map<string, string> {
+  const backends = new Map(defaultHosts(plan).map((host) => [`=${host}`, backendNameAt(plan, plan.fallback ?? 0)]));
+  for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])])
+    for (const route of routes) backends.set(routeKey(host, route), backendNameAt(plan, route.backend));
+  return backends;
+}
+
+/**
+ * @param key The `routeKey` of a route whose canary this Ingress is.
+ * @param main The backend of that route.
+ */
+function declareCanary(instance: IngressInstance, { rank, threshold }: CanaryPlan, key: string, main?: string): void {
+  const claim = canaryClaim(instance, rank, key);
+  const [, exact, host = '', path] = /^(=?)([^/]*)(.*)$/.exec(key) ?? [];
+  if (!claim) return;
+  const { header, cookie, backend } = claim;
+  const when = [header && `header ${header}`, cookie && `cookie ${cookie}`, `${(100 * threshold) / WEIGHT_SCALE}%`];
+  instance.traffic.canary({
+    ...{ entryPoint: INGRESS_ENTRY_POINT, table: host, host, path: path || '/' },
+    pathType: path ? pathTypeOf({ exact: Boolean(exact), path }) : 'default',
+    service: serviceTitle(targetOf(instance, backend)),
+    backend: main && instance.extraContext.canaryBackends ? canaryBackendName(main, backend) : undefined,
+    when: when.filter(Boolean).join(', '),
+  });
+}
+
+/** The main Ingress of a route. Warns if the canary gets none of its requests. */
+function mainOf(instance: IngressInstance, { rank }: CanaryPlan, key: string): Rank | undefined {
+  const { shared } = instance;
+  const title = key.replace(/^=/, '');
+  const isHostDefault = !key.includes('/') && key !== '=*';
+  const main = isHostDefault ? shared.select('routing', 'host', title) : shared.select('routing', 'route', key);
+  const winner = canaryClaim(instance, rank, key)?.rank ?? rank;
+  if (
+    !main ||
+    isOtherNamespace(instance, main) ||
+    (isHostDefault && defaultServiceOf(winnerOf(shared, 'routing', 'plan', ownerOf(main))) === null)
+  ) {
+    warn(instance, 'CanaryWithoutMain', `the canary is ignored: no Ingress in its namespace serves ${title}`);
+  } else if (winner !== rank) {
+    warn(instance, 'CanaryTaken', `${title} already has the canary ${ownerOf(winner)}`);
+  } else {
+    return main;
+  }
+  return undefined;
+}
+
+/** Rollout tools copy the annotations of the main Ingress, so only those that differ are reported. */
+function warnAboutOwnSettings(instance: IngressInstance, main: string): void {
+  const inherited = instance.resources.ingresses.find(instance.renderSubject.namespace, main)?.metadata.annotations;
+  const ignored = Object.entries(instance.item.metadata.annotations ?? {})
+    .filter(([key, value]) => (key.startsWith(PREFIX) || key.startsWith(NGINX_PREFIX)) && inherited?.[key] !== value)
+    .map(([key]) => key.slice(key.indexOf('/') + 1))
+    .filter((name) => !name.startsWith('canary') && name !== 'service-upstream');
+  if (ignored.length === 0) return;
+  warn(
+    instance,
+    'CanarySettingIgnored',
+    `a canary has the settings of ${main}; ignored: ${ignored.join(', ')}`,
+    SAME_IN_NGINX,
+  );
+}

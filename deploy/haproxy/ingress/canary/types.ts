@@ -1,0 +1,16 @@
+import type { Upstream } from '../../backend/model.js';
+import type { Rank } from '../../common/cells.js';
+import type { CanaryBackend, CanaryClaim } from '../types.js';
+
+/** `routes` are indexes in the routes of the main backend. */
+export type ServedCanary = CanaryClaim & { routes: number[]; upstream: Upstream };
+
+export interface CanaryPlan {
+  backends: CanaryBackend[];
+  keys: string[];
+  rank: Rank;
+  selection: Pick<CanaryClaim, 'cookie' | 'header' | 'pattern' | 'value'>;
+  threshold: number;
+}
+
+export type MapEntry = [key: string, value: string | number];

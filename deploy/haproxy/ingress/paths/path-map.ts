@@ -1,0 +1,102 @@
+// Resolves the claims of an Ingress to lines of paths.map. `lostTo` names the Ingress that has the line instead.
+import { type Rank, winnerOf } from '../../common/cells.js';
+import { isOtherNamespace, lossReason, ownerOf } from '../../common/claims.js';
+import { wildcardOf } from '../../common/hostnames.js';
+import { type Instance, type PlanReader, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { enforcesOwnership } from '../../features/host-ownership/settings.js';
+import { canaryFields, routeValue } from '../canary/backends.js';
+import { backendNameAt, routeKey } from '../claims.js';
+import { aliasLostTo, hostRedirects } from '../hosts/aliases.js';
+import { defaultHosts, regexOwner, usesRegex } from './route-patterns.js';
+import { looksLikePattern, warnAboutLiteralPath } from '../rules.js';
+import type { IngressPlan } from '../types.js';
+
+type Reader = PlanReader & Pick<Instance, 'extraContext'>;
+
+interface PathEntry {
+  key: string;
+  title: string;
+  backend: string;
+  /** Follows the backend. */
+  canary: string;
+  lostTo: string | undefined;
+}
+
+export function pathEntries(instance: Reader, plan: IngressPlan | undefined): PathEntry[] {
+  if (!plan) return [];
+  const entries = [];
+  for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])]) {
+    if (host !== '*') warnAboutOtherNamespaces(instance, host);
+    const isRegex = usesRegex(instance, plan.rank, host);
+    const other = instance.extraContext.migrationReport && plan.nginx && !isRegex && regexOwner(instance, host);
+    if (other) {
+      const message = `the paths of ${host} stay literal; in ingress-nginx, ${ownerOf(other)} makes them regular expressions`;
+      warn(instance, 'PathsStayLiteral', message);
+    }
+    for (const route of routes) {
+      if (route.regex && looksLikePattern(route.regex) && !isRegex) warnAboutLiteralPath(instance, route.regex);
+      const key = routeKey(host, route);
+      const title = host + (route.exact || route.needsSlash ? route.path : route.path.replace(/(?<=.)\/$/, ''));
+      const lostTo = reportLoss(instance, plan, title, winnerOf(instance.shared, 'routing', 'route', key));
+      // The host's table has the route. Its key would also take the path without the slash.
+      if (!lostTo && isRegex && !route.exact && /.\/$/.test(route.regex ?? '')) continue;
+      const canary = canaryFields(instance, plan, key, route.backend);
+      entries.push({ key, title, backend: backendNameAt(plan, route.backend), canary, lostTo });
+    }
+  }
+  return entries;
+}
+
+/** Only the oldest Ingress that names a host can set its default backend. */
+export function defaultEntries(
+  instance: Reader,
+  plan: IngressPlan | undefined,
+): { host: string; backend: string; lostTo: string | undefined }[] {
+  if (!plan || plan.fallback === null) return [];
+  const { shared } = instance;
+  const { fallback } = plan;
+  // An author who lists paths has not asked for the other requests of a host, so losing them is not reported.
+  const withPaths = new Set(plan.hosts.filter(({ routes }) => routes.length > 0).map(({ host }) => host));
+  return defaultHosts(plan).flatMap((host) => {
+    const winner =
+      host === '*' ? winnerOf(shared, 'routing', 'route', '=*') : winnerOf(shared, 'routing', 'host', host);
+    if (winner !== plan.rank && plan.implicitFallback && withPaths.has(host)) return [];
+    const backend = routeValue(instance, plan, `=${host}`, fallback);
+    return { host, backend, lostTo: reportLoss(instance, plan, `the default backend for ${host}`, winner) };
+  });
+}
+
+/** The entries for redirected hosts. Warns about aliases that clash with other Ingresses. */
+export function aliasEntries(instance: Reader, plan: IngressPlan | undefined): { key: string; backend: string }[] {
+  for (const alias of plan?.aliases ?? []) {
+    const lostTo = aliasLostTo(instance, alias);
+    const annotation = alias.redirect ? 'from-to-www-redirect' : 'server-alias';
+    if (lostTo) warn(instance, 'AliasIgnored', `${annotation} is ignored for ${alias.name}, which ${lostTo} serves`);
+    else warnAboutOtherNamespaces(instance, alias.name);
+  }
+  return hostRedirects(instance, plan).map(({ name, backend }) => ({ key: `=${name}`, backend }));
+}
+
+/** If another Ingress won the claim, warns and returns its name. */
+function reportLoss(instance: PlanReader, { rank }: IngressPlan, title: string, winner: Rank): string | undefined {
+  if (winner === rank) return undefined;
+  warn(instance, 'RouteTaken', `${title} is already served by ${ownerOf(winner)} (${lossReason(winner, rank)})`, {
+    differs: true,
+    lostTo: ownerOf(winner),
+  });
+  return ownerOf(winner);
+}
+
+/** With host ownership, the owner has agreed to share the host. */
+function warnAboutOtherNamespaces(instance: Reader, host: string): void {
+  if (enforcesOwnership(instance.extraContext)) return;
+  const oldest = instance.shared.select('routing', 'host', host);
+  if (isOtherNamespace(instance, oldest)) {
+    warn(instance, 'HostShared', `${host} is also served by ${ownerOf(oldest)} in another namespace`, SAME_IN_NGINX);
+  }
+  const wildcard = wildcardOf(host);
+  const covering = wildcard === host ? undefined : instance.shared.select('routing', 'host', wildcard);
+  if (isOtherNamespace(instance, covering)) {
+    warn(instance, 'WildcardNarrowed', `${host} overrides ${wildcard} of ${ownerOf(covering)}`, SAME_IN_NGINX);
+  }
+}

@@ -1,0 +1,123 @@
+import { sortBy, unique } from 'rendergate';
+import { type Rank, winnerOf } from '../../common/cells.js';
+import { isOtherNamespace, namespaceOf, ownerOf } from '../../common/claims.js';
+import { wildcardOf } from '../../common/hostnames.js';
+import { type PlanReader, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { ingressPlanOf } from '../claims.js';
+import type { ClientAuthClaim } from '../types.js';
+
+interface CertificateEntry {
+  file: string;
+  host: string;
+  clientAuth?: ClientAuthClaim | undefined;
+  excluded?: string[];
+}
+
+// HAProxy reads at most 2,048 words and 65,535 characters of a crt-list line.
+const MAX_FILTERS = 2000;
+const MAX_FILTER_LENGTH = 64_000;
+
+/** A host has TLS if one of these cells has a claim for it. */
+export const CERTIFICATE_CELLS = ['certificate', 'default-certificate'] as const;
+
+/**
+ * The claim whose CA verifies the clients of a host. An untrusted certificate fails the handshake for every path, so only the
+ * namespace that served the host first can set a CA, unless such errors are deferred.
+ */
+export function clientAuthOf({ shared }: Pick<PlanReader, 'shared'>, host: string): ClientAuthClaim | undefined {
+  const claim = shared.select('routing', 'client-auth', host);
+  if (!claim || claim.defersErrors) return claim;
+  const oldest = shared.select('routing', 'host', host);
+  const first = oldest && namespaceOf(oldest);
+  if (first === undefined || first === namespaceOf(claim.rank)) return claim;
+  return shared.select('routing', 'client-auth', `${first} ${host}`);
+}
+
+/** Whether some Ingress has set up TLS for a host. */
+export function hasCertificate({ shared }: Pick<PlanReader, 'shared'>, host: string): boolean {
+  return CERTIFICATE_CELLS.some(
+    (cell) => shared.select('routing', cell, host) || shared.select('routing', cell, wildcardOf(host)),
+  );
+}
+
+/** Returns the entries for the claims that the Ingress won, and warns about those that it lost to another certificate. */
+export function certificateEntries(instance: PlanReader): CertificateEntry[] {
+  const plan = ingressPlanOf(instance);
+  if (!plan) return [];
+  return plan.certificates.flatMap(({ file, hosts, isDefault }) =>
+    hosts.flatMap((host) => {
+      if (isDefault) return needsDefaultEntry(instance, host, plan.rank) ? entriesFor(instance, file, host, true) : [];
+      const winner = winnerOf(instance.shared, 'routing', 'certificate', host);
+      if (winner.rank === plan.rank) {
+        if (winner.file === file) warnAboutOtherNamespaces(instance, host);
+        return entriesFor(instance, file, host, winner.ecdsa);
+      }
+      if (!winner.files.includes(file)) {
+        warn(
+          instance,
+          'CertificateTaken',
+          `${host} already uses the certificate of ${ownerOf(winner.rank)}`,
+          SAME_IN_NGINX,
+        );
+      }
+      return [];
+    }),
+  );
+}
+
+/** The default certificate needs an entry for a host only to ask for client certificates. */
+function needsDefaultEntry({ shared }: PlanReader, host: string, rank: Rank): boolean {
+  if (!shared.select('routing', 'client-auth', host) && shared.count('routing', `client-auth-hosts ${host}`) === 0)
+    return false;
+  const other =
+    shared.select('routing', 'certificate', host) ?? shared.select('routing', 'certificate', wildcardOf(host));
+  return !other && shared.select('routing', 'default-certificate', host) === rank;
+}
+
+/**
+ * HAProxy selects by key type before it prefers an exact name to a wildcard. So a wildcard's entry excludes the hosts
+ * that it would otherwise take from their own entries.
+ */
+function entriesFor(instance: PlanReader, file: string, host: string, mayBeEcdsa: boolean): CertificateEntry[] {
+  const { shared } = instance;
+  const entryOf = (name: string) => ({ file, host: name, clientAuth: clientAuthOf(instance, name) });
+  if (!host.startsWith('*')) return [entryOf(host)];
+  const claimOf = (name: string) => shared.select('routing', 'certificate', name);
+  const authHosts = shared.selectValues('routing', `client-auth-hosts ${host}`);
+  const rsaHosts = mayBeEcdsa ? shared.selectValues('routing', `rsa-hosts ${host}`) : [];
+  const wanted = unique([
+    ...authHosts,
+    ...sortBy(rsaHosts, (name) => winnerOf(shared, 'routing', 'certificate', name).rank),
+  ]);
+  let length = 0;
+  const excluded = wanted.slice(0, MAX_FILTERS).filter((name) => (length += name.length + 2) <= MAX_FILTER_LENGTH);
+  if (excluded.length < wanted.length) {
+    const example = wanted[excluded.length];
+    warn(instance, 'WildcardTooWide', `too many hosts override ${host}; some, such as ${example}, get its certificate`);
+  }
+  // The wildcard's CA must never verify a client of a host that has its own CA.
+  const wildcard = excluded.length < authHosts.length ? { file, host } : entryOf(host);
+  return [{ ...wildcard, excluded }, ...authHosts.filter((name) => !claimOf(name)).map(entryOf)];
+}
+
+function warnAboutOtherNamespaces(instance: PlanReader, host: string): void {
+  const oldest = instance.shared.select('routing', 'host', host);
+  if (isOtherNamespace(instance, oldest)) {
+    warn(
+      instance,
+      'CertificateOfOther',
+      `provides the certificate for ${host}, which ${ownerOf(oldest)} serves`,
+      SAME_IN_NGINX,
+    );
+  }
+  const wildcard = wildcardOf(host);
+  const covering = wildcard === host ? undefined : instance.shared.select('routing', 'certificate', wildcard)?.rank;
+  if (isOtherNamespace(instance, covering)) {
+    warn(
+      instance,
+      'CertificateNarrowed',
+      `the certificate for ${host} overrides ${wildcard} of ${ownerOf(covering)}`,
+      SAME_IN_NGINX,
+    );
+  }
+}

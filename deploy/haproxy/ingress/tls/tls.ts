@@ -1,0 +1,159 @@
+import { type Compatibility, unique } from 'rendergate';
+import type { Rank } from '../../common/cells.js';
+import { isName, listOf } from '../../common/fields.js';
+import { parseHost, wildcardOf } from '../../common/hostnames.js';
+import { SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
+import { aliasRank, type Candidate, chooseCertificates, covers, isStandIn } from '../../tls/certificate-choice.js';
+import { certificateFile, warnOutsideValidity } from '../../tls/certificates.js';
+import { isPlaceholder, leafOf } from '../../tls/secret.js';
+import { publishServerFile, type SecretFile } from '../../tls/secret-files.js';
+import { hasWholeHost, permittedTlsHosts } from '../hosts/ownership.js';
+import type { IngressInstance, IngressPlan } from '../types.js';
+
+const CERTS = 'certs/';
+
+/** A usable entry of spec.tls. */
+interface TlsEntry extends Candidate {
+  /** Its path in the output. */
+  file: string;
+  hosts: string[];
+  isDefault: boolean;
+}
+
+/**
+ * Publishes the claims to certificates. Returns the certificates for the plan.
+ * @param aliases Other names of the hosts. They get the certificates that cover them.
+ * @param nginx Whether the class opts in to ingress-nginx compatibility. Then so do the hosts that no entry lists.
+ */
+export function publishTls(
+  instance: IngressInstance,
+  ruleHosts: string[],
+  rank: Rank,
+  aliases: string[] = [],
+  nginx = false,
+): IngressPlan['certificates'] {
+  const { shared } = instance;
+  const entries = readTls(instance, ruleHosts, nginx);
+  if (entries.length === 0) return [];
+  const byHost = new Map<string, TlsEntry[]>();
+  for (const entry of entries) {
+    if (entry.isDefault) continue;
+    if (entry.file.startsWith(CERTS)) shared.publish('secret', entry.secret, certificateFile(entry.secret));
+    for (const host of entry.hosts) byHost.set(host, [...(byHost.get(host) ?? []), entry]);
+  }
+  const listed = new Set(entries.flatMap(({ hosts }) => hosts));
+  const omitted = (nginx ? ruleHosts : []).filter(
+    (host) => !listed.has(host) && !byHost.has(wildcardOf(host)) && hasWholeHost(instance, host),
+  );
+  const unlisted = [...aliases.filter((alias) => !byHost.has(alias)), ...omitted];
+  for (const host of unlisted) {
+    const covering = entries.filter((entry) => !entry.isDefault && covers(entry, host));
+    if (covering.length > 0) byHost.set(host, covering);
+  }
+  const chosen = new Map(
+    [...byHost.keys()].map((host) => [host, claimHost(instance, host, byHost, rank, unlisted.includes(host))]),
+  );
+  return entries.map((entry) => {
+    const { file, secret, hosts, isDefault } = entry;
+    if (isDefault) {
+      for (const host of hosts) shared.publish('default-certificate', host, rank, { rank, title: null });
+      warnIfNotCovered(
+        instance,
+        entry,
+        hosts.filter((host) => !byHost.has(host) && !byHost.has(wildcardOf(host))),
+      );
+      return { file, hosts, isDefault };
+    }
+    const served = unique([...hosts, ...unlisted]).filter((host) => chosen.get(host)?.includes(entry));
+    warnIfNotCovered(instance, entry, served);
+    const lost = hosts.filter((host) => !chosen.get(host)?.some((other) => other.secret === secret));
+    if (entry.isExplicit ? lost.length > 0 : lost.length === hosts.length) {
+      warn(
+        instance,
+        'CertificateUnused',
+        `Secret ${secret} is not used for ${lost[0]}: another tls entry takes precedence`,
+      );
+    }
+    return { file, hosts: served };
+  });
+}
+
+function claimHost(
+  { shared, traffic }: IngressInstance,
+  host: string,
+  byHost: Map<string, TlsEntry[]>,
+  rank: Rank,
+  isUnlisted: boolean,
+): Candidate[] {
+  const wildcard = wildcardOf(host);
+  const chosen = chooseCertificates(host, byHost.get(host) ?? []);
+  const fits = (candidate: Candidate) => covers(candidate, host);
+  if (!chosen.some((one) => one.isExplicit || fits(one)) && byHost.get(wildcard)?.some(fits)) return [];
+  const files = chosen.map(({ file }) => file);
+  const ecdsa = chosen.some(({ keyType }) => keyType === 'ec');
+  const byAge = { rank: isUnlisted ? aliasRank(rank) : rank };
+  const title = `the certificate for ${host}`;
+  shared.publish('certificate', host, { ecdsa, file: files[0] ?? '', files, rank }, { ...byAge, title });
+  for (const { secret } of chosen) traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host, secret, ...byAge });
+  if (!ecdsa && wildcard !== host) shared.publish(`rsa-hosts ${wildcard}`, host, host);
+  return chosen;
+}
+
+function warnIfNotCovered(instance: IngressInstance, entry: Candidate, hosts: string[]): void {
+  const [first, ...others] = hosts.filter((host) => !covers(entry, host));
+  if (first === undefined || entry.keyType === undefined || isStandIn(entry)) return;
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  warn(
+    instance,
+    'CertificateNameMismatch',
+    `the certificate in Secret ${entry.secret} does not cover ${first}${more}`,
+    SAME_IN_NGINX,
+  );
+}
+
+/**
+ * Returns the usable entries of spec.tls, and warns about the others.
+ * @param ruleHosts The hosts for an entry that lists none.
+ */
+export function readTls(instance: IngressInstance, ruleHosts: string[], nginx = false): TlsEntry[] {
+  const { defaultCertificate = '' } = instance.extraContext;
+  const skip = (reason: string, message: string, compatibility?: Compatibility): never[] => {
+    warn(instance, reason, message, compatibility);
+    return [];
+  };
+  return listOf(instance.item.spec?.tls).flatMap((entry, i) => {
+    const field = `spec.tls[${i}]`;
+    const isDefault = (entry?.secretName ?? '') === '';
+    if (isDefault && !defaultCertificate) {
+      return skip('NoTlsSecret', `${field} is ignored: it has no secretName, and there is no default certificate`);
+    }
+    if (!isDefault && !isName(entry?.secretName)) {
+      return skip('SecretIgnored', `${field} is ignored: secretName is not a valid name`);
+    }
+    const secret = isDefault ? defaultCertificate : `${instance.renderSubject.namespace}/${entry?.secretName}`;
+    const [namespace = '', name = ''] = secret.split('/');
+    const listed = listOf(entry?.hosts).map((host, j) => parseHost(host, `${field}.hosts[${j}]`));
+    const isExplicit = listed.length > 0;
+    const requested = isExplicit ? unique(listed) : ruleHosts;
+    if (requested.length === 0)
+      return isDefault ? [] : skip('NoTlsHost', `${field} has no hosts; Secret ${name} is not used`);
+    const hosts = permittedTlsHosts(instance, field, requested, ruleHosts);
+    if (hosts.length === 0) return [];
+    const typed = instance.resources.secrets.find(namespace, name);
+    const allowsAnyType = nginx && !isDefault;
+    const found = typed ?? (allowsAnyType ? instance.resources.referencedSecrets.find(namespace, name) : undefined);
+    const effect = defaultCertificate && !isDefault ? 'no certificate of its own' : 'no TLS';
+    if (!found || isPlaceholder(found.data)) {
+      const problem = found ? 'has no certificate yet' : 'of type kubernetes.io/tls is missing';
+      return skip('SecretMissing', `Secret ${secret} ${problem}, ${effect} for ${hosts[0]}`, SAME_IN_NGINX);
+    }
+    const { path: file, problem }: SecretFile = typed
+      ? { path: CERTS + certificateFile(secret) }
+      : publishServerFile(instance, name, found.data);
+    if (!file) return skip('SecretUnusable', `Secret ${secret} ${problem}, ${effect} for ${hosts[0]}`);
+    const leaf = leafOf(found.data);
+    if (leaf) warnOutsideValidity(instance, `the certificate in Secret ${secret}`, leaf);
+    return [{ secret, file, hosts, isDefault, isExplicit, names: new Set(leaf?.names), keyType: leaf?.keyType }];
+  });
+}
