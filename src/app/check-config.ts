@@ -5,6 +5,7 @@ import type { RenderConfig } from '../config/render-config.js';
 import { OfflineCluster } from '../manifests/offline-cluster.js';
 import { type ReconcileReport, STAYS } from '../reconcile/coordinator.js';
 import { unlessAborted } from '../util/limited-signal.js';
+import { NO_CONTENT } from '../store/http-store.js';
 import { createRuntime } from './runtime.js';
 
 /** Enough for any configuration without objects. */
@@ -21,9 +22,17 @@ export async function checkConfig(
 ): Promise<ConfigVerdict> {
   let end: (ending: ReconcileReport['result'] | Error) => void = () => undefined;
   const ended = new Promise<Parameters<typeof end>[0]>((resolve) => (end = resolve));
+  let lacksContent = false;
   const runtime = createRuntime({
-    config: { ...config, http: undefined, render: { ...config.render, heapMiB: HEAP_MIB } },
+    config: { ...config, render: { ...config.render, heapMiB: HEAP_MIB } },
     ...{ cluster: new OfflineCluster(), output: undefined, boundsCold: true, log: pino({ level: 'silent' }) },
+    urls: {
+      provide(needs) {
+        // Templates have to do without a persistent URL that does not answer.
+        lacksContent ||= needs.some(({ isPersistent }) => isPersistent !== true);
+        return Promise.resolve(needs.map(({ key }) => ({ kind: 'http', key, content: NO_CONTENT })));
+      },
+    },
     ...(checker === undefined ? {} : { checker }),
     onReconcile: ({ result }) => end(result),
     onThreadLost: (reason) => end(new Error(`its render thread ended: ${reason}`)),
@@ -33,7 +42,7 @@ export async function checkConfig(
     if (!(await unlessAborted(ended, signal))) return { kind: 'unchecked', message: 'it took too long' };
     const ending = await ended;
     if (ending instanceof Error) return { kind: 'unchecked', message: ending.message };
-    return verdictOf(ending, runtime.coordinator.renderProblem?.replace(STAYS, ''), config);
+    return verdictOf(ending, runtime.coordinator.renderProblem?.replace(STAYS, ''), lacksContent);
   } finally {
     await runtime.close();
   }
@@ -42,11 +51,11 @@ export async function checkConfig(
 function verdictOf(
   result: ReconcileReport['result'],
   problem: string | undefined,
-  config: RenderConfig,
+  lacksContent: boolean,
 ): ConfigVerdict {
   if (problem === undefined) return { kind: 'passed' };
   const message = problem.replace(', and the error cannot be traced to an object', '');
   // Objects may add the listeners, and URLs the missing values.
-  const needsInputs = result === 'refused' ? message.includes('no section has a bind line') : config.http !== undefined;
+  const needsInputs = lacksContent || (result === 'refused' && message.includes('no section has a bind line'));
   return { kind: result === 'unchecked' || needsInputs ? 'unchecked' : 'refused', message };
 }

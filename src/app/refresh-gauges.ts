@@ -5,11 +5,12 @@ const NONE = { done: 0, known: 0 };
 
 /** Updates the gauges from the runtime in use. `runtime` is undefined if no configuration is in use. */
 export async function refreshGauges(
-  runtime: Pick<Runtime, 'host' | 'admission'> | undefined,
+  runtime: Pick<Runtime, 'host' | 'admission' | 'inputs'> | undefined,
   metrics: Metrics,
 ): Promise<void> {
   if (runtime === undefined) return metrics.setLevels({ coldRender: NONE });
-  const { host, admission } = runtime;
+  const { host, admission, inputs } = runtime;
+  metrics.setLevels({ staleUrls: inputs?.staleSeconds() ?? new Map() });
   if (!host.rooted || host.rendersCold)
     return metrics.setLevels({ coldRender: host.progress, queueLength: admission.queueLength });
   metrics.setLevels({ coldRender: NONE });

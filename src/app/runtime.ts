@@ -20,6 +20,7 @@ import type { Reloader } from '../dataplane/reload/reload.js';
 import type { Applier, ApplyReport } from '../reconcile/rollout/applier.js';
 import { type ObjectRef, type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
 import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
+import type { PersistentStore } from '../http/persistent-contents.js';
 import { RenderHost, type StartThread } from '../render/host/render-host.js';
 import { answerNeeds, type AnswerSources } from './answer-needs.js';
 import { quarantineBeside, quarantineInMemory, type QuarantineStore } from './quarantine-store.js';
@@ -49,6 +50,8 @@ export interface RuntimeOptions {
   readonly credentials?: string | undefined;
   /** Called with the result of each fetch. */
   readonly onFetch?: ((result: 'text' | 'none' | 'unchanged' | 'failed') => void) | undefined;
+  /** Keeps the contents of persistent URLs for later processes. */
+  readonly urlStore?: PersistentStore | undefined;
   /** Overrides the limits on the URLs that templates read. */
   readonly urlBounds?: Partial<UrlBounds> | undefined;
   /** Replaces the HTTP client that answers `http.fetch`. */
@@ -80,6 +83,8 @@ export interface Runtime {
   readonly checker: Checker;
   /** What was in quarantine before this runtime started. */
   readonly restored: readonly ObjectRef[];
+  /** Undefined if the configuration fetches no URL. */
+  readonly inputs: Pick<HttpInputs, 'staleSeconds'> | undefined;
   /** Another Admission on the same render thread, without cached verdicts or any memory of earlier reviews. */
   isolatedAdmission(): Admission;
   close(): Promise<void>;
@@ -182,6 +187,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     audit,
     checker,
     restored,
+    inputs,
     isolatedAdmission: () => createAdmission(new VerdictCache()),
     close: () => closeAll(coordinator, host, checker, inputs),
   };
@@ -189,12 +195,25 @@ export function createRuntime(options: RuntimeOptions): Runtime {
 
 /** The HTTP client of templates. Undefined if the configuration allows no URL. */
 function openInputs(
-  { config: { http: settings }, credentials = '', log, onFetch, urlBounds: bounds }: RuntimeOptions,
+  {
+    config: { http: settings },
+    credentials = '',
+    log,
+    onFetch,
+    urlBounds: bounds,
+    urlStore,
+    isOnTrial,
+  }: RuntimeOptions,
   coordinator: () => Coordinator,
 ): HttpInputs | undefined {
   if (settings === undefined) return undefined;
+  const store: PersistentStore | undefined = urlStore && {
+    read: () => urlStore.read(),
+    // A configuration on trial may lack URLs that the one in use needs.
+    write: (value) => (isOnTrial?.() === true ? undefined : urlStore.write(value)),
+  };
   return new HttpInputs({
-    ...{ settings, credentials, log, onFetch, bounds },
+    ...{ settings, credentials, log, onFetch, bounds, store },
     onChange: (answers) => coordinator().supply(answers),
     holds: (key) => coordinator().holdsContent(key),
   });

@@ -15,7 +15,7 @@ import { createMetrics, type Metrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
 import { orClose } from '../util/or-close.js';
 import { round } from '../util/statistics.js';
-import { openAcceptedConfig } from './accepted/accepted-config.js';
+import { AcceptedConfig } from './accepted/accepted-config.js';
 import { configCheck } from './config-check.js';
 import type { FollowedConfig } from './iterations/followed-config.js';
 import { mountedConfig } from './mounted-config.js';
@@ -32,6 +32,7 @@ import { openFallback } from './startup/open-fallback.js';
 import { openFolder } from './startup/open-folder.js';
 import { type ConfigFlags, followedName, openIterations } from './startup/open-iterations.js';
 import { openPublishing, type PublishFlags } from './startup/open-publishing.js';
+import { openRecord } from './startup/open-record.js';
 import { openSiblings, type SiblingFlags } from './startup/open-siblings.js';
 import { closeOpened, type Opened, startChecks, STARTING } from './startup/opened.js';
 import { type CertificateFlags, ownCertificate } from './startup/own-certificate.js';
@@ -133,7 +134,11 @@ async function openService(
   opened.client = client;
   const config = first instanceof ConfigError ? undefined : first?.config;
   const leaderTasks = (opened.leaderTasks = await openLeaderTasks(config, options, client, log));
-  const accepted = await openAcceptedConfig(options, client, leaderTasks, log);
+  const place = { flags: options, client, leaderTasks, log };
+  const accepted = new AcceptedConfig(
+    await openRecord('accepted-config', 'the last accepted RenderConfig', place),
+    log,
+  );
   if (first instanceof ConfigError && (await accepted.load()) === undefined) throw first;
   const policies = watchFailurePolicies(client, registrationName(options), log);
   opened.watches.push(policies);
@@ -181,6 +186,7 @@ async function openService(
   const shared = {
     output: options.output,
     credentials: options.credentials,
+    urlStore: await openRecord('url-contents', 'the contents of URLs', place),
     onFetch: metrics.recordFetch.bind(metrics),
     checkerSocket: options.checkerSocket,
     ...publishing,

@@ -1,15 +1,23 @@
 import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Agent } from 'undici';
 import { backoffMs } from '../util/backoff.js';
 import { LogDeduplicator } from '../util/log-deduplicator.js';
 import type { HttpSettings } from '../config/render-config.js';
 import { unlessAborted } from '../util/limited-signal.js';
-import { type ContentVerdicts, describeNeed, type HttpAnswer, type HttpNeed } from '../render/protocol/need.js';
+import {
+  type ContentVerdicts,
+  describeNeed,
+  type HttpAnswer,
+  type HttpNeed,
+  type HttpVersion,
+} from '../render/protocol/need.js';
 import { NO_CONTENT } from '../store/http-store.js';
 import { Credentials } from './credentials.js';
 import { CredentialsError, type Fetched, fetchText } from './fetch-text.js';
 import { type FetchResult, CONCURRENT_REQUESTS, OriginQueue } from './origin-queue.js';
+import { PersistentContents, type PersistentStore } from './persistent-contents.js';
 import { WatchedUrl } from './watched-url.js';
 
 export interface HttpInputsOptions {
@@ -23,6 +31,8 @@ export interface HttpInputsOptions {
   readonly log: Logger;
   readonly onFetch?: ((result: Fetched['kind']) => void) | undefined;
   readonly bounds?: Partial<UrlBounds> | undefined;
+  /** Without it, a render waits for a persistent URL as for any other. */
+  readonly store?: PersistentStore | undefined;
 }
 
 export interface UrlBounds {
@@ -43,8 +53,11 @@ const DROPS_PER_RENDER = 1_000;
 const CONNECT_SHARE = 0.75;
 /** The log topic for reaching the limits. No URL has this key. */
 const NO_ROOM = '';
+const NOT_FOUND: Fetched = { kind: 'failed', why: 'it returned HTTP 404 or 410' };
 /** After a failure, the delay starts here and doubles up to the origin's interval. */
 const FIRST_RETRY_MS = 1_000;
+/** How long a render waits for a persistent URL that no process has read before. */
+const NEW_URL_WAIT_MS = 1_000;
 
 /**
  * The main thread's side of `http.fetch` (docs/internals/architecture.md#stores). It fetches a URL when a render first
@@ -70,12 +83,14 @@ export class HttpInputs {
   readonly #closing = new AbortController();
   #lastVersion = NO_CONTENT.version;
   readonly #bounds: UrlBounds;
+  readonly #persistent: PersistentContents | undefined;
 
   constructor(private readonly options: HttpInputsOptions) {
     this.#bounds = { ...BOUNDS, ...options.bounds };
     // Each request in flight adds a listener.
     setMaxListeners(0, this.#closing.signal);
     this.#credentials = new Credentials(options.credentials, options.settings);
+    this.#persistent = options.store && new PersistentContents(options.store);
   }
 
   /**
@@ -83,6 +98,8 @@ export class HttpInputs {
    * caller need not wait. Never rejects.
    */
   async provide(needs: readonly HttpNeed[], signal: AbortSignal): Promise<readonly HttpAnswer[] | undefined> {
+    const loading = needs.some(({ isPersistent }) => isPersistent) ? this.#persistent?.load() : undefined;
+    if (loading !== undefined && !(await unlessAborted(loading, signal))) return undefined;
     const urls = needs.map((need) => this.#urlOf(need));
     for (const url of urls) url.waiting++;
     const isComplete = await unlessAborted(Promise.all(urls.flatMap((url) => this.#first.get(url) ?? [])), signal);
@@ -114,12 +131,29 @@ export class HttpInputs {
   }
 
   #begin(url: WatchedUrl): void {
+    const persistent = url.need.isPersistent === true ? this.#persistent : undefined;
+    const stored = persistent?.contentOf(url.need.key);
+    if (stored?.text !== undefined) this.#change(url, () => url.restore({ ...stored, version: ++this.#lastVersion }));
     const asked = this.#refresh(url, true).then(() => {
       this.#first.delete(url);
       this.#offer(url);
       this.#schedulePoll(url);
     });
-    this.#first.set(url, asked);
+    if (persistent === undefined) this.#first.set(url, asked);
+    else if (stored === undefined) this.#first.set(url, Promise.race([asked, delay(NEW_URL_WAIT_MS)]));
+  }
+
+  /** The seconds for which each persistent URL has been out of date, by its label. */
+  staleSeconds(): ReadonlyMap<string, number> {
+    return new Map(this.#persistentUrls().map((url) => [describeNeed(url.need), Math.round(url.staleMs / 1000)]));
+  }
+
+  #persistentUrls(): readonly WatchedUrl[] {
+    return [...this.#urls.values()].filter(({ need }) => need.isPersistent);
+  }
+
+  #save(): void {
+    if (this.#persistent?.isLoaded === true) this.#persistent.save(this.#persistentUrls());
   }
 
   #rejectOverLimit(url: WatchedUrl): void {
@@ -141,7 +175,8 @@ export class HttpInputs {
     const content = this.#overLimit.has(url) ? { ...NO_CONTENT, problem: this.#noRoom } : (url.content ?? NO_CONTENT);
     url.give(content);
     if (url.untried !== undefined) this.#behind.add(url);
-    return { kind: 'http', key: url.need.key, content };
+    const wasAccepted = url.need.isPersistent === true && content === url.accepted;
+    return { kind: 'http', key: url.need.key, content: wasAccepted ? { ...content, wasAccepted } : content };
   }
 
   /**
@@ -150,7 +185,8 @@ export class HttpInputs {
    */
   settled({ accepted, refused }: ContentVerdicts): void {
     for (const { key, version } of accepted) this.#change(this.#urls.get(key), (url) => url.accept(version));
-    for (const { key, version } of refused) this.#refuse(this.#urls.get(key), version);
+    for (const one of refused) this.#refuse(this.#urls.get(one.key), one);
+    this.#save();
     for (const url of this.#behind) {
       this.#behind.delete(url);
       if (this.#offer(url)) return;
@@ -165,11 +201,11 @@ export class HttpInputs {
     this.#textLength += url.textLength - before;
   }
 
-  #refuse(url: WatchedUrl | undefined, version: number): void {
+  #refuse(url: WatchedUrl | undefined, { version, cause }: HttpVersion): void {
     if (url === undefined) return;
     url.refuse(version);
     this.#behind.add(url);
-    const about = { url: describeNeed(url.need), effect: 'the last accepted content stays in use' };
+    const about = { url: describeNeed(url.need), cause, effect: 'the last accepted content stays in use' };
     this.options.log.warn(about, 'the new content of a URL was rejected: it does not produce a valid configuration');
   }
 
@@ -202,6 +238,8 @@ export class HttpInputs {
       await this.#refresh(url);
       this.#offer(url);
     }
+    // A trial can end without another render.
+    if (url.need.isPersistent === true) this.#save();
     this.#schedulePoll(url);
   }
 
@@ -230,7 +268,9 @@ export class HttpInputs {
 
   async #refresh(url: WatchedUrl, isFirst = false): Promise<void> {
     const { origin } = new URL(url.need.url);
-    const { fetched, authority } = await this.#queueOf(origin).ask(() => this.#fetch(url, origin), isFirst);
+    const { fetched: answer, authority } = await this.#queueOf(origin).ask(() => this.#fetch(url, origin), isFirst);
+    // A proxy in front of the origin can answer 404 during an outage.
+    const fetched = answer.kind === 'none' && url.need.isPersistent === true ? NOT_FOUND : answer;
     // Other responses may have reached the text limit in the meantime.
     if (isFirst && this.#isFull && url.need.isVital !== true) return this.#rejectOverLimit(url);
     this.#change(url, () => url.take(fetched, authority, ++this.#lastVersion));

@@ -25,8 +25,29 @@ export class WatchedUrl {
   #given: HttpContent | undefined;
   #refusals = 0;
   #known: readonly HttpContent[] = [];
+  /** When the accepted content was last known to be the newest, or else when the URL was first read. */
+  #currentAt = performance.now();
 
   constructor(readonly need: HttpNeed) {}
+
+  /** Starts from the content that an earlier process has accepted. */
+  restore(content: HttpContent): void {
+    this.#newest = this.#accepted = content;
+    this.#authority = content.authority;
+  }
+
+  get accepted(): HttpContent | undefined {
+    return this.#accepted;
+  }
+
+  /** For how long its requests have failed, or its new content has been refused. */
+  get staleMs(): number {
+    return this.#isCurrent ? 0 : performance.now() - this.#currentAt;
+  }
+
+  get #isCurrent(): boolean {
+    return this.failures === 0 && this.#accepted !== undefined && sameHttpContent(this.#accepted, this.#newest);
+  }
 
   /**
    * The content for a render: the accepted one, or else the newest unless it was refused. Undefined before any
@@ -49,6 +70,9 @@ export class WatchedUrl {
 
   /** Records a result. Most failures keep the current content, and an equal text is not a new version. */
   take(fetched: Fetched, authority: string, version: number): void {
+    if (this.#isCurrent) this.#currentAt = performance.now();
+    // Another object's fault may have used up the attempts, and a key set can stay the same for months.
+    if (this.need.isPersistent === true) this.#refusals = Math.min(this.#refusals, MAX_REFUSALS - 1);
     this.failures = fetched.kind === 'failed' ? this.failures + 1 : 0;
     if (fetched.kind === 'unchanged' || (fetched.kind === 'failed' && this.#keepsContent(fetched, authority))) return;
     this.#validators = fetched.kind === 'text' ? fetched.validators : NO_VALIDATORS;

@@ -24,6 +24,8 @@ export interface Levels {
   readonly coldRender?: { readonly done: number; readonly known: number };
   /** Replaces all earlier ones. */
   readonly expiries?: readonly Expiry[];
+  /** Seconds by URL. It replaces all earlier values. */
+  readonly staleUrls?: ReadonlyMap<string, number>;
   readonly ledgerEntries?: number;
   /** Whether this replica publishes. */
   readonly isLeader?: boolean;
@@ -293,6 +295,11 @@ function levelSetter(define: MetricFactory): Metrics['setLevels'] {
     'Instances that the running cold render knows of.',
   );
   const stored = define.gauge('rendergate_stored_objects', 'Watched objects by alias.', 'alias');
+  const stale = define.gauge(
+    'rendergate_url_stale_seconds',
+    'For how long a persistent URL, such as that of JWT keys, has failed or returned content that is refused.',
+    'url',
+  );
   return (levels) => {
     setIfGiven(quarantined, levels.quarantinedObjects);
     setIfGiven(instances, levels.instances);
@@ -305,10 +312,16 @@ function levelSetter(define: MetricFactory): Metrics['setLevels'] {
     if (levels.expiries !== undefined) expiry.reset();
     for (const { alias, namespace, name, reason, time } of levels.expiries ?? [])
       expiry.set({ alias, object_namespace: namespace, object_name: name, reason }, time / 1000);
-    if (levels.storedObjects === undefined) return;
-    stored.reset();
-    for (const [alias, count] of levels.storedObjects) stored.set({ alias }, count);
+    replaceIfGiven(stored, levels.storedObjects);
+    replaceIfGiven(stale, levels.staleUrls);
   };
+}
+
+/** For a gauge with one label. */
+function replaceIfGiven(gauge: Gauge<string>, values: ReadonlyMap<string, number> | undefined): void {
+  if (values === undefined) return;
+  gauge.reset();
+  for (const [label, value] of values) gauge.labels(label).set(value);
 }
 
 function setIfGiven(gauge: Gauge, value: number | undefined): void {

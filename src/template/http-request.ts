@@ -6,6 +6,8 @@ export interface HttpRequest {
   readonly url: string;
   /** Names in small letters, sorted. */
   readonly headers: Readonly<Record<string, string>>;
+  /** The last accepted text outlasts a 404 and a restart, and a server does not wait for the URL. */
+  readonly isPersistent?: true;
 }
 
 const NO_HEADERS: HttpRequest['headers'] = Object.freeze({});
@@ -19,7 +21,7 @@ const ALLOWED_HEADERS: ReadonlySet<string> = new Set(['accept', 'accept-language
 export function httpRequest(settings: HttpSettings | undefined, url: unknown, options: unknown): HttpRequest {
   if (typeof url !== 'string') throw new TemplateFault(`http.fetch takes a URL, not ${typeof url}`);
   refuseUrl(settings, url);
-  return { url, headers: options === undefined ? NO_HEADERS : headersOf(options) };
+  return options === undefined ? { url, headers: NO_HEADERS } : { url, ...optionsOf(options) };
 }
 
 /**
@@ -43,12 +45,14 @@ function refuseUrl(settings: HttpSettings | undefined, text: string): void {
   );
 }
 
-function headersOf(options: unknown): HttpRequest['headers'] {
-  const { headers = {}, ...others } = Object(options) as { readonly headers?: unknown };
+function optionsOf(options: unknown): Omit<HttpRequest, 'url'> {
+  const { headers = {}, persistent, ...others } = Object(options) as Record<string, unknown>;
   const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw new TemplateFault(`http.fetch has no option ${shown(unknown)}, only headers`);
+  if (unknown !== undefined)
+    throw new TemplateFault(`http.fetch has no option ${shown(unknown)}, only headers and persistent`);
   const entries = Object.entries(Object(headers) as object).map(([name, value]) => header(name, value));
-  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+  const sorted = Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+  return { headers: sorted, ...(persistent === true && { isPersistent: true }) };
 }
 
 function header(name: string, value: unknown): readonly [string, string] {

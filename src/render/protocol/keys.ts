@@ -58,8 +58,10 @@ export const backendKey = (name: string): string => joined('backend', name);
 export const profileKey = (name: string): string => joined('profile', name);
 
 /** The content of a URL. Headers can hold credentials, so the key has only their digest. */
-export const httpKey = (url: string, headers: Readonly<Record<string, string>>): string =>
-  joined('http', url, Object.keys(headers).length === 0 ? '' : hash('sha256', JSON.stringify(headers)));
+export function httpKey(url: string, headers: Readonly<Record<string, string>>, isPersistent = false): string {
+  const digest = Object.keys(headers).length === 0 ? '' : hash('sha256', JSON.stringify(headers));
+  return joined('http', url, isPersistent ? `persistent ${digest}` : digest);
+}
 
 /** The context of bindings templates: `extraContext`. */
 export const CONTEXT_KEY = '?context';

@@ -29,6 +29,8 @@ export interface HttpNeed {
   readonly headers: Readonly<Record<string, string>>;
   /** An output's template reads it. There is no configuration without it, so the limit on URLs does not apply. */
   readonly isVital?: boolean;
+  /** See `HttpRequest`. */
+  readonly isPersistent?: true;
 }
 
 export interface HttpAnswer {
@@ -40,6 +42,8 @@ export interface HttpAnswer {
 export interface HttpVersion {
   readonly key: string;
   readonly version: number;
+  /** Of a refusal by a template. */
+  readonly cause?: string;
 }
 
 /** The verdicts on URL contents since the previous acceptance. */

@@ -139,7 +139,7 @@ export class QuarantineManager {
         session.failedReads.get(instance === undefined ? (place?.template ?? '') : instanceKey(instance)) ?? [],
     );
     const keys = contentDependencies(reads, candidates, session);
-    this.fresh.refuse(keys, session.contents);
+    this.fresh.refuse(keys, session.contents, faults[0]?.reason);
     session.followContents(keys);
     return keys.length > 0;
   }

@@ -99,10 +99,11 @@ export abstract class TrackedReads {
     return this.render.count(group, cell);
   }
 
-  fetch({ url, headers }: HttpRequest): string | undefined {
-    const key = httpKey(url, headers);
+  fetch(request: HttpRequest): string | undefined {
+    const { url, headers, isPersistent } = request;
+    const key = httpKey(url, headers, isPersistent);
     this.reader.input(key);
-    const content = this.render.content(key) ?? this.suspend([{ kind: 'http', key, url, headers }]);
+    const content = this.render.content(key) ?? this.suspend([{ kind: 'http', key, ...request }]);
     if (content.problem !== undefined)
       throw new TemplateFault(`http.fetch does not read ${urlLabel(url)}: ${content.problem}`);
     return content.text;

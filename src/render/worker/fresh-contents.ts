@@ -27,16 +27,20 @@ export class FreshContents {
 
   #isFresh(key: string, content: HttpContent | undefined): boolean {
     if (content === undefined || content === NO_CONTENT || content.problem !== undefined) return false;
-    return !sameHttpContent(content, this.accepted()?.get(key));
+    return !sameHttpContent(content, this.#acceptedOf(key));
+  }
+
+  #acceptedOf(key: string): HttpContent | undefined {
+    return this.accepted()?.get(key) ?? this.store.acceptedEarlier(key);
   }
 
   /** Reverts each key to its last accepted content, or to none. */
-  refuse(keys: readonly string[], contents: HttpContents): void {
+  refuse(keys: readonly string[], contents: HttpContents, cause?: string): void {
     for (const key of keys) {
-      const accepted = this.accepted()?.get(key);
+      const accepted = this.#acceptedOf(key);
       this.store.put(key, accepted === undefined || accepted.problem !== undefined ? NO_CONTENT : accepted);
     }
-    this.#refused.push(...versionsOf(keys, contents));
+    this.#refused.push(...versionsOf(keys, contents).map((one) => (cause === undefined ? one : { ...one, cause })));
   }
 
   /** The render with these contents is the accepted root now. */

@@ -129,7 +129,7 @@ export class Executor {
 
   #answer(need: HttpNeed): HttpAnswer {
     const text = this.#http.get(new URL(need.url).href);
-    if (text === undefined) this.#missingUrls.add(describeNeed(need));
+    if (text === undefined && need.isPersistent !== true) this.#missingUrls.add(describeNeed(need));
     const content = { authority: '', version: 1, ...(typeof text === 'string' && { text }) };
     return { kind: 'http', key: need.key, content };
   }
