@@ -47,6 +47,7 @@ it('lets only the listed modules know the shipped templates', () => {
     'check/check-guard.ts',
     'config/base-config.ts',
     'config/frozen-settings.ts',
+    'config/http-settings.ts',
     'config/inherited-spec.ts',
     'config/internal-uses.ts',
     'dataplane/follow/without-pod-addresses.ts',

@@ -22,6 +22,14 @@ declare module 'rendergate' {
     find(namespace: string, name: string): Item | undefined;
   }
 
+  interface HttpAccessor {
+    /** See `http` in rendergate-templates.d.ts. */
+    fetch(
+      url: string,
+      options?: { readonly headers?: { readonly [name: string]: string }; readonly persistent?: boolean },
+    ): string | undefined;
+  }
+
   interface SharedAccessor {
     /**
      * Contributes a value to a cell of the component's group (effect publishValue). The smallest rank wins, else the first in
@@ -227,6 +235,19 @@ declare module 'rendergate' {
   }
   /** The first certificate in a PEM text, or undefined if it is not valid X.509. */
   function parseCertificate(pem: string): CertificateInfo | undefined;
+  interface PublicKeyInfo {
+    /** The key alone, as a PUBLIC KEY block. */
+    readonly pem: string;
+    /** Such as rsa or ec. */
+    readonly type: string;
+    /** Of an RSA key's modulus. */
+    readonly bits: number | undefined;
+    readonly exponent: number | undefined;
+    /** OpenSSL's name, such as prime256v1. */
+    readonly curve: string | undefined;
+  }
+  /** The public key of a PEM text, or of a JSON Web Key in JSON. Undefined if it has none. */
+  function parsePublicKey(text: string): PublicKeyInfo | undefined;
   /** Strengths are bits of security, as OpenSSL counts them. They are undefined for an unknown algorithm. */
   interface PemReport {
     /** `unreadable` is damage to the PEM encoding, and `invalid` to its content. OpenSSL skips an `ignored` block. */

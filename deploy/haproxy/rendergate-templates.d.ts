@@ -22,9 +22,13 @@ declare const resources: { readonly [alias: string]: ResourceAccessor };
 declare const http: {
   /**
    * The text at a URL of one of `spec.http.origins`, or undefined where there is none. Whoever calls it runs again when the
-   * text changes, and not before. Put what comes from an object into the URL by encodeURIComponent().
+   * text changes, and not before. Put what comes from an object into the URL by encodeURIComponent(). With `persistent`,
+   * the last accepted text outlasts a 404 and a restart, and a server does not wait for the URL.
    */
-  fetch(url: string, options?: { readonly headers?: { readonly [name: string]: string } }): string | undefined;
+  fetch(
+    url: string,
+    options?: { readonly headers?: { readonly [name: string]: string }; readonly persistent?: boolean },
+  ): string | undefined;
 };
 
 /**
@@ -54,6 +58,7 @@ declare const text: typeof import('rendergate').text;
 declare const lines: typeof import('rendergate').lines;
 declare const inspectPem: typeof import('rendergate').inspectPem;
 declare const parseCertificate: typeof import('rendergate').parseCertificate;
+declare const parsePublicKey: typeof import('rendergate').parsePublicKey;
 declare const isoTime: typeof import('rendergate').isoTime;
 declare const base64Decode: typeof import('rendergate').base64Decode;
 declare const base64Encode: typeof import('rendergate').base64Encode;

@@ -397,6 +397,8 @@ spec:
     frontend-reserved-hosts: { templateFile: features/host-ownership/frontend-reserved-hosts.eta }
     backend-http2: { templateFile: features/http2/backend-http2.eta }
     backend-https: { templateFile: features/https/backend-https.eta }
+    backend-jwt: { templateFile: features/jwt/backend-jwt.eta }
+    jwt-providers: { templateFile: features/jwt/jwt-providers.eta }
     backend-mirroring: { templateFile: features/mirror/backend-mirroring.eta }
     mirror-frontend: { templateFile: features/mirror/mirror-frontend.eta }
     backend-snippet-rewrite: { templateFile: features/nginx-snippets/backend-snippet-rewrite.eta }
@@ -857,6 +859,7 @@ spec:
     error-pages.lua: { kind: text, onlyIfReferenced: true, templateFile: features/error-pages/error-pages.lua }
     external-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/external-auth/check.lua }
     external-name.lua: { kind: text, onlyIfReferenced: true, templateFile: backend/external-name.lua }
+    jwt.lua: { kind: text, onlyIfReferenced: true, templateFile: features/jwt/jwt.lua }
     mirror.lua: { kind: text, onlyIfReferenced: true, templateFile: features/mirror/mirror.lua }
     basic-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/basic-auth/basic-auth.lua }
     client-hello.lua: { kind: text, onlyIfReferenced: true, templateFile: features/passthrough/client-hello.lua }
@@ -894,6 +897,8 @@ spec:
     unsupportedAccessRules: deny
     # A global authentication service, and limits for the URLs of tenants. See docs/reference/external-authentication.md.
     externalAuth: {} # { global: { url: ... }, allowedHosts: ["*.svc.cluster.local"], deniedNetworks: [10.0.0.0/16] }
+    # The issuers that the annotation jwt-provider can name. Without jwksUri, OpenID discovery finds the keys. See docs/reference/jwt.md.
+    jwtProviders: {} # { staff: { issuer: "https://login.example.com" } }
     # The TLS Secret (namespace/name) for hosts without a certificate and for clients without SNI. See docs/reference/tls.md.
     defaultCertificate: ""
     # The Service (namespace/name) with the pages for custom-http-errors, for Ingresses without default-backend.

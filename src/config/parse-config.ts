@@ -7,6 +7,7 @@ import { Diagnostics, type FieldPath } from './diagnostics.js';
 import { withoutUnset } from './conditional-entries.js';
 import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
+import { httpOf } from './http-settings.js';
 import { gatewayWarning } from './inherited-spec.js';
 import { merge } from './merge.js';
 import { expandDirectories } from './module-directories.js';
@@ -211,7 +212,7 @@ function complete({ metadata, spec }: ConfigDocument, templates: TemplateLookup)
       conflicts: apply.conflicts,
       resyncMs: apply.resync,
     },
-    http: httpOf(spec.http),
+    http: httpOf(spec.http, extraContext),
     extraContext,
   };
 }
@@ -223,14 +224,6 @@ function templateOf(
 ): TemplateSource {
   if (component.mode !== undefined) return { name, text: '', file: '', firstLine: 1 };
   return templates.of({ name, kind: component.kind }, component, ['spec', 'components', name]);
-}
-
-function httpOf(http: ConfigDocument['spec']['http']): RenderConfig['http'] {
-  if (http === undefined) return undefined;
-  const origins = Object.entries(http.origins).map(
-    ([origin, { interval: intervalMs, credentials }]) => [origin, { intervalMs, credentials }] as const,
-  );
-  return { origins: Object.fromEntries(origins), timeoutMs: http.timeout, maxBytes: http.maxBytes };
 }
 
 function resourcesOf({

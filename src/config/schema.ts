@@ -254,6 +254,9 @@ const http = z.strictObject({
   maxBytes: whole(1, 64 * MIB, 'bytes').default(MIB),
 });
 
+/** `spec.http` of a document that has none. */
+export const defaultHttp = (): z.output<typeof http> => http.parse({ origins: {} });
+
 const MAX_DEPTH = 64;
 
 const extraContext = z.custom<{ readonly [key: string]: Json }>().superRefine((value: unknown, context) => {

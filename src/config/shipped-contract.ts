@@ -57,6 +57,9 @@ export const HOST_OWNERSHIP = {
   maps: ['reserved-wildcards.map', 'reserved-hosts.map'],
 };
 
+/** Templates may fetch from the origin of the first of these fields that a provider has. */
+export const JWT_PROVIDERS = { setting: 'jwtProviders', urlFields: ['jwksUri', 'issuer'] };
+
 /** The name in the stand-in for an unknown certificate. The templates do not warn that it lacks a host. */
 export const ASSUMED_NAME = 'assumed.invalid';
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { dump } from 'js-yaml';
 import { inspectPem, type PemReport } from '../util/pem.js';
+import { parsePublicKey, type PublicKeyInfo } from '../util/public-key.js';
 import { cachedRecently } from '../util/text-cache.js';
 import { type CertificateInfo, parseCertificate } from '../util/x509.js';
 import { type FailOptions, FieldFault, shown, TemplateFault } from './faults.js';
@@ -16,6 +17,7 @@ export const HELPERS = {
   toJson: (value: unknown): string => JSON.stringify(value) ?? 'null',
   toYaml: (value: unknown): string => dump(value, { sortKeys: true, lineWidth: -1, noRefs: true }),
   parseCertificate: (pem: string): CertificateInfo | undefined => parseCertificate(String(pem)),
+  parsePublicKey: (text: string): PublicKeyInfo | undefined => parsePublicKey(String(text)),
   inspectPem: (block: string, key?: string): PemReport => inspectPem(String(block), String(key ?? '')),
   isoTime: (ms: number): string => new Date(Number(ms)).toISOString().replace('.000Z', 'Z'),
   sortBy,

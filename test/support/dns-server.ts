@@ -20,8 +20,8 @@ export async function startDnsServer(records = 1): Promise<DnsServer> {
   await once(socket, 'listening');
   let isOpen = true;
   const close = closeAtEnd(() => {
+    if (isOpen) socket.close();
     isOpen = false;
-    socket.close();
   });
   const server: DnsServer = { port: socket.address().port, address: '127.0.0.1', delayMs: 0, close };
   socket.on('message', (query, from) => {

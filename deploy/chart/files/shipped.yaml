@@ -1225,6 +1225,9 @@ spec:
     external-name.lua:
       kind: text
       onlyIfReferenced: true
+    jwt.lua:
+      kind: text
+      onlyIfReferenced: true
     mirror.lua:
       kind: text
       onlyIfReferenced: true
@@ -1298,6 +1301,7 @@ spec:
     configBackend: false
     unsupportedAccessRules: deny
     externalAuth: {}
+    jwtProviders: {}
     defaultCertificate: ""
     errorPageService: ""
     opensslSecurityLevel: 2

@@ -72,6 +72,8 @@ export interface Policy {
   /** The paths that lead to the backend, in the frontend's order. Canaries and rewrites refer to them by index. */
   paths?: PathPattern[] | undefined;
   requestHeaders?: HeaderChange[] | undefined;
+  /** The request headers that authentication sets, in lower case. No client's value for them may have an effect. */
+  verifiedHeaders?: string[] | undefined;
   /** Without an upstream, gRPC calls get UNAVAILABLE instead of a 500. */
   isGrpc?: true | undefined;
   /** Without an upstream, the requests that no rule answers get a 404 instead of a 500. */

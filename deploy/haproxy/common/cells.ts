@@ -11,6 +11,8 @@ export type Rank = string & { readonly __brand: 'Rank' };
 export interface PlanningCells {
   /** The Lua scripts in use, by the name of their output. */
   script: string;
+  /** The content of a directory of secret files, by file name. */
+  'secret-file': string;
 }
 
 export interface RoutingCells extends PlanningCells {}
@@ -46,6 +48,16 @@ export interface Shared {
   select<G extends Group, C extends Cell<G>>(group: G, cell: C, key: string): Cells[G][C] | undefined;
   selectValues<G extends Group, C extends Cell<G>>(group: G, cell: C): readonly Cells[G][C][];
   count<G extends Group>(group: G, cell: Cell<G>): number;
+}
+
+/** Each front end has its own group of `PlanningCells`, and a directory for the cell `secret-file`. */
+export function planningOf({ renderSubject }: { renderSubject: { alias: string } }): {
+  group: 'routing' | 'routes';
+  directory: string;
+} {
+  return renderSubject.alias === 'ingresses'
+    ? { group: 'routing', directory: 'secrets/' }
+    : { group: 'routes', directory: 'route-secrets/' };
 }
 
 /** The value of a key that is known to be published, such as one that the object itself has claimed. */

@@ -1,4 +1,4 @@
-import type { Compatibility, EventOptions, ResourceAccessor, Traffic } from 'rendergate';
+import type { Compatibility, EventOptions, HttpAccessor, ResourceAccessor, Traffic } from 'rendergate';
 import type { Shared } from './cells.js';
 import type { ForeignPolicy } from './foreign-policy.js';
 import type { BackendTlsPolicy, Gateway, GatewayClass, HttpRoute, ListenerSet, ReferenceGrant } from './gateway-api.js';
@@ -67,6 +67,8 @@ export interface Instance<Item = KubernetesObject> {
   shared: Shared;
   traffic: Traffic;
   extraContext: ExtraContext;
+  /** Only the components that publish plans have it. */
+  http?: HttpAccessor;
   event: (type: 'Normal' | 'Warning', reason: string, message: string, options?: EventOptions) => void;
 }
 

@@ -36,6 +36,8 @@ export interface ExtraContext extends TrafficSettings {
   gateway?: GatewayOptions;
   /** features/external-auth/settings.ts reads the rest. */
   externalAuth?: { global?: { url?: string }; exemptNetworks?: string[]; clusterDomain?: string };
+  /** features/jwt/providers.ts reads it. */
+  jwtProviders?: Record<string, unknown>;
   destinations?: { requireGrants?: boolean; deniedNetworks?: string[]; exemptNetworks?: string[] };
   trustedProxies?: string[];
   realIpProxies?: string[];

@@ -24,6 +24,12 @@ export interface RuleContext {
   tlsBackend: string | undefined;
 }
 
+/** Why an object's requests are refused, for the status of a route. The feature has recorded an Event. */
+export interface Unresolved {
+  field: string;
+  message: string;
+}
+
 /**
  * An entry of the table of features. The front ends call every function for every object or backend, so each must
  * return undefined at once if its feature is not in use.
@@ -34,6 +40,8 @@ export interface Feature {
   /** By type. */
   filters?: Record<string, Filter>;
 
+  /** While an Ingress or a route is planned: publishes the scripts and files that its rules need. */
+  publish?(settings: SettingsOf<object>, instance: Instance): Unresolved | undefined;
   /** Translates annotations for all backends of an Ingress or a route. */
   objectPolicy?(settings: SettingsOf<object>, instance: Instance): Policy | undefined;
   /** Translates annotations for one backend of an Ingress. */

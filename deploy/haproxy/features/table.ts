@@ -16,6 +16,7 @@ import { HOST_ALIASES } from './host-aliases/feature.js';
 import { HOST_OWNERSHIP } from './host-ownership/feature.js';
 import { HTTP2 } from './http2/feature.js';
 import { HTTPS } from './https/feature.js';
+import { JWT } from './jwt/feature.js';
 import { MIRROR } from './mirror/feature.js';
 import { NGINX_SNIPPETS } from './nginx-snippets/feature.js';
 import { PASSTHROUGH } from './passthrough/feature.js';
@@ -50,6 +51,7 @@ const TABLE = [
   RESPONSE_HEADERS,
   CLIENT_LIMITS,
   BODY_LIMIT,
+  JWT,
   BASIC_AUTH,
   EXTERNAL_AUTH,
   VERIFIED_VALUES,

@@ -6,8 +6,8 @@ import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
 import { cookieIdentity } from '../features/affinity/feature.js';
 import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
-import { publishExternalAuth } from '../features/external-auth/policy.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
+import { publishFeatures } from '../policy/from-features.js';
 import { publishCanary } from './canary/canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
@@ -50,7 +50,7 @@ export function publishIngress(instance: IngressInstance): void {
   requireErrorPages(instance, settings);
   const aliasNames = aliases.map(({ name }) => name);
   const certificates = publishTls(instance, namedHosts, rank, aliasNames, nginx);
-  publishExternalAuth(instance, settings);
+  publishFeatures(instance, settings);
   publishClientAuth(instance, settings, { hosts: namedHosts, aliases: aliasNames, rank });
   publishServerSnippet(instance, settings, rules, rank);
 

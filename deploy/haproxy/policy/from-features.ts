@@ -3,9 +3,19 @@ import type { Settings } from '../annotations/table.js';
 import type { Policy, Rule } from '../backend/model.js';
 import { isList } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
-import type { BackendContext, Feature, RuleContext } from '../features/feature.js';
+import type { BackendContext, Feature, RuleContext, Unresolved } from '../features/feature.js';
 import type { Filters } from '../features/filter.js';
 import { FEATURES } from '../features/table.js';
+
+/** Returns the first problem. */
+export function publishFeatures(instance: Instance, settings: Settings): Unresolved | undefined {
+  let first: Unresolved | undefined;
+  for (const feature of FEATURES) {
+    const problem = feature.publish?.(settings, instance);
+    first ??= problem;
+  }
+  return first;
+}
 
 /** The same for all backends of the object. */
 export function objectPolicyOf(instance: Instance, settings: Settings): Policy {

@@ -21,7 +21,7 @@ export function backendRemovals(policy: Policy, extraContext: ExtraContext): Rem
   const { externalAuth, furtherAuth = [], requestHeaders = [], canaries = [], sessionCookie, headerNames } = policy;
   const checks = [...(externalAuth ? [externalAuth] : []), ...furtherAuth.map(({ check }) => check)];
   const changed = replacedBy([...furtherAuth.flatMap((one) => one.requestHeaders), ...requestHeaders]);
-  const copied = checks.flatMap(({ copiedHeaders }) => copiedHeaders);
+  const copied = [...(policy.verifiedHeaders ?? []), ...furtherAuth.flatMap(({ check }) => check.copiedHeaders)];
   const isCopied = (name: string): boolean => copied.some((one) => spellingsOf(one).hint === spellingsOf(name).hint);
   // Only the other spellings of these are removed. A check replaces them just for its service, a raw line can have a condition.
   const added = [

@@ -7,11 +7,12 @@ import { type Instance, rejectAccessRule } from '../common/instance.js';
 import { attempt, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
-import { externalAuthOf, publishExternalAuth } from '../features/external-auth/policy.js';
+import { externalAuthOf } from '../features/external-auth/policy.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
 import { millisecondsOf } from '../features/timeouts/model.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
+import { publishFeatures } from '../policy/from-features.js';
 
 const CONSEQUENCE = 'requests get a 403';
 
@@ -24,7 +25,7 @@ export interface RouteAccess {
   restricts: boolean;
   /** Why an annotation cannot be enforced. */
   restriction?: RouteProblem;
-  /** The Secret of basic authentication cannot be used. */
+  /** The users or the keys of its authentication cannot be used. */
   unresolved?: RouteProblem;
   users?: UsersSource | undefined;
   /** How long the annotations let a server be silent. */
@@ -78,8 +79,8 @@ export function checkRouteAccess(given: Instance): RouteAccess {
   if (['0.0.0.0/0', '::/0'].every((all) => settings.denySourceRange?.includes(all)))
     return { blocked: true, restricts: true };
 
-  if (externalAuth) publishExternalAuth(instance, settings);
-  const { users, problem } = checkUsers(instance, settings);
+  const ofFeatures = publishFeatures(instance, settings);
+  const { users, problem = ofFeatures } = checkUsers(instance, settings);
   const restricts = externalAuth !== undefined || accessAnnotationKeys(instance.item.metadata.annotations).length > 0;
   const idleMilliseconds = millisecondsOf(settings.timeoutServer ?? idleTimeout(settings));
   return {

@@ -23,6 +23,7 @@ const KIND_BY_KEYWORD: ReadonlyMap<string, FileUse['kind']> = new Map([
 ]);
 
 const MAP_CALL = /(?<![\w-])((?:set-|del-)?map(?:_\w+)?)\(['"]?([^,)'"]+)/g;
+const JWT_KEY = /\bjwt_verify\(\w+,['"]?([^)'"]+)/g;
 /** HAProxy keeps these in a tree. For `map_beg` the longest prefix wins. */
 const INDEXED = /^map(_(str|beg)(_\w+)?)?$/;
 
@@ -37,6 +38,7 @@ export function fileUses(words: readonly string[]): FileUse[] {
     const kind = KIND_BY_KEYWORD.get(word);
     const next = words[at + 1];
     if (kind !== undefined && next !== undefined) add(next, kind);
+    if (word.includes('jwt_verify')) for (const [, name = ''] of word.matchAll(JWT_KEY)) add(name, 'other');
     if (!word.includes('map')) return;
     for (const [, converter = '', name = ''] of word.matchAll(MAP_CALL))
       add(name, INDEXED.test(converter) ? 'indexed-map' : 'ordered-map');

@@ -1,7 +1,7 @@
 // Basic authentication of an Ingress or a route. HAProxy computes a hash for every user of every userlist when it loads.
 // So the objects that name one Secret share a userlist, which the oldest writes, and a namespace has a budget.
 import { identifier, sha256, sortBy } from 'rendergate';
-import type { Rank } from '../../common/cells.js';
+import { planningOf, type Rank } from '../../common/cells.js';
 import { type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import { requireScript } from '../../common/lua.js';
 import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
@@ -19,8 +19,6 @@ declare module '../../common/cells.js' {
     userlist: Rank;
     /** The userlists of a namespace that have costly hashes, by name. */
     [costlyUserlists: `costly userlists of ${string}`]: { name: string; cost: number; rank: Rank };
-    /** The content of a directory of secret files, by file name. */
-    'secret-file': string;
   }
 }
 
@@ -29,13 +27,6 @@ interface UsersProblem {
   fix: string;
   isMissing?: true;
   prerequisite?: Prerequisite;
-}
-
-/** Each front end has its own group of cells, and a directory for its files. */
-function frontEndOf({ renderSubject }: Instance): { group: 'routing' | 'routes'; directory: string } {
-  return renderSubject.alias === 'ingresses'
-    ? { group: 'routing', directory: 'secrets/' }
-    : { group: 'routes', directory: 'route-secrets/' };
 }
 
 function isRequested({ blocked, authType, authSecret }: Settings): boolean {
@@ -64,7 +55,7 @@ function readUserlist(instance: Instance, { secret, format }: UsersSource): User
     const prerequisite = users.isEmpty ? MISSING : blocking('update the Secret', 'refer to it');
     return { reason: `Secret ${secret} ${users.problem}`, fix: users.fix, prerequisite };
   }
-  const { group, directory } = frontEndOf(instance);
+  const { group, directory } = planningOf(instance);
   const id = identifier(namespace, secret);
   // A changed map must get a new name. Updated at run time, it would cache the verdicts of the old userlist as its own.
   const file = `${directory}${id.slice(0, 200)}.${sha256(id + usersMap(users)).slice(0, 8)}.users.map`;
@@ -105,7 +96,7 @@ export function claimUserlist(instance: Instance, source: UsersSource, rank: Ran
 /** The oldest claims get the budget. */
 function isWithinBudget(instance: Instance, { name, namespace, users }: Userlist): boolean {
   if (costlyTotal(users) === 0) return true;
-  const claims = instance.shared.selectValues(frontEndOf(instance).group, `costly userlists of ${namespace}`);
+  const claims = instance.shared.selectValues(planningOf(instance).group, `costly userlists of ${namespace}`);
   let left = MAX_COSTLY_TOTAL;
   for (const claim of sortBy(claims, ({ rank }) => rank)) {
     if (claim.cost > left) continue;
@@ -138,6 +129,6 @@ export function ownUserlist(
 ): Userlist | undefined {
   const userlist = plan?.users && readUserlist(instance, plan.users);
   if (!userlist || 'reason' in userlist) return undefined;
-  const isOldest = instance.shared.select(frontEndOf(instance).group, 'userlist', userlist.name) === plan.rank;
+  const isOldest = instance.shared.select(planningOf(instance).group, 'userlist', userlist.name) === plan.rank;
   return isOldest && isWithinBudget(instance, userlist) ? userlist : undefined;
 }

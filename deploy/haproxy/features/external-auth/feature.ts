@@ -5,11 +5,12 @@ import { BACKEND } from '../../common/known-fields.js';
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import { readAuthFilter } from './filter.js';
-import { externalAuthOf } from './policy.js';
+import { externalAuthOf, publishExternalAuth } from './policy.js';
 
 /** The annotation auth-url, or the operator's global service. */
 export const EXTERNAL_AUTH = {
   annotations: ANNOTATIONS,
+  publish: publishExternalAuth,
   objectPolicy: (settings: Settings, instance) => externalAuthOf(instance, settings),
   origin: 'auth-url',
   reason: 'external-auth',

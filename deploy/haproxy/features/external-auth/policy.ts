@@ -19,14 +19,14 @@ import { signinLocation } from './url.js';
 import { DEFAULT_TIMEOUT_SECONDS } from './values.js';
 
 /** Part of planning an object: has the script and the internal proxy written if its backends need them. */
-export function publishExternalAuth(instance: Instance, settings: Settings): void {
+export function publishExternalAuth(settings: Settings, instance: Instance): undefined {
   // The component that writes the backends records the Events.
   const { externalAuth } = externalAuthOf(silenced(instance), settings);
   if (externalAuth) requireScript(instance.shared, SCRIPT);
 }
 
 /** The fields of the policy for all backends of an object. A URL that the operator does not allow blocks them. */
-export function externalAuthOf(instance: Instance, settings: Settings): Pick<Policy, 'externalAuth' | 'blocked'> {
+export function externalAuthOf(instance: Instance, settings: Settings): Policy {
   const { authUrl, enableGlobalAuth, nginx = false } = settings;
   const { extraContext } = instance;
   if (settings.blocked) return {};
@@ -52,7 +52,7 @@ export function externalAuthOf(instance: Instance, settings: Settings): Pick<Pol
   const fullName = host?.endsWith('.svc') ? `${host}.${operator.clusterDomain}` : host;
   const service = { scheme, host: fullName, port, isTrusted: !authUrl };
   const problem = service.isTrusted ? undefined : problemOf(instance, service, operator);
-  if (!problem) return { externalAuth: modelOf(options, service, nginx) };
+  if (!problem) return { externalAuth: modelOf(options, service, nginx), verifiedHeaders: options.authResponseHeaders };
   rejectAccessRule(instance, fieldOfRow(instance, ANNOTATIONS.authUrl), problem.reason, { fix: problem.fix });
   return { blocked: true };
 }

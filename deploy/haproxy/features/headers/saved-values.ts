@@ -33,6 +33,6 @@ function savedValues(changes: HeaderChange[]): SafeText[] {
 }
 
 /** Whether a value reads a header that the backend's own rules set from a client certificate or a check. */
-export function readsVerifiedHeader({ value }: HeaderChange, { externalAuth }: Policy): boolean {
-  return headersIn(value).some((name) => name.startsWith('ssl-client-') || externalAuth?.copiedHeaders.includes(name));
+export function readsVerifiedHeader({ value }: HeaderChange, { verifiedHeaders }: Policy): boolean {
+  return headersIn(value).some((name) => name.startsWith('ssl-client-') || verifiedHeaders?.includes(name));
 }

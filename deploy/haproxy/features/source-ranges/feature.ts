@@ -36,7 +36,7 @@ const ANNOTATIONS = {
     access: true,
     expected: 'any or all',
     description:
-      'With `any`, an allowed address, a password or the authentication service [is enough](access.md#satisfy-any).',
+      'With `any`, an allowed address, a token, a password or the authentication service [is enough](access.md#satisfy-any).',
     example: 'any',
     nginx: {
       names: ['satisfy'],
@@ -76,8 +76,8 @@ declare module '../../backend/model.js' {
 }
 
 /** Whether a client that the addresses do not admit can authenticate instead. */
-function isOptional({ satisfiesAny, basicAuth, externalAuth }: Policy): boolean {
-  return Boolean(satisfiesAny && (basicAuth ?? externalAuth));
+function isOptional({ satisfiesAny, jwt, basicAuth, externalAuth }: Policy): boolean {
+  return Boolean(satisfiesAny && (jwt ?? basicAuth ?? externalAuth));
 }
 
 export const SOURCE_RANGES = {

@@ -68,9 +68,8 @@ export function canaryBackends(instance: IngressInstance, main: Backend, canarie
   }));
 }
 
-function isSetByAuthentication({ externalAuth, furtherAuth = [] }: Policy, header: string): boolean {
-  const copied = [externalAuth, ...furtherAuth.map(({ check }) => check)].flatMap((one) => one?.copiedHeaders ?? []);
-  return copied.some((name) => spellingsOf(name).hint === spellingsOf(header).hint);
+function isSetByAuthentication({ verifiedHeaders = [] }: Policy, header: string): boolean {
+  return verifiedHeaders.some((name) => spellingsOf(name).hint === spellingsOf(header).hint);
 }
 
 /** While all of the canary's endpoints are ejected, its requests go to the main Service. */

@@ -1,0 +1,224 @@
+-- The action lua.jwt checks the claims of the token in req.jwt, whose signature HAProxy has verified. See backend-jwt.eta.
+-- It sets txn.jwt to "valid", to "forbidden", or to why the token is invalid. HAProxy's json_query cannot do this: it
+-- accepts damaged JSON, cannot tell a list from a string, and does not know every escape.
+
+local byte, find, match, sub = string.byte, string.find, string.match, string.sub
+
+-- A strict parser. A string is a Lua string. Other values are { fields = }, { items = }, or { literal = } with their text.
+
+local MAX_DEPTH = 32
+local NULL = {}
+local LITERALS = { ['true'] = { literal = 'true' }, ['false'] = { literal = 'false' }, null = NULL }
+local ESCAPES = { b = '\b', f = '\f', n = '\n', r = '\r', t = '\t', ['"'] = '"', ['/'] = '/', ['\\'] = '\\' }
+local QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT = byte('",[]{}', 1, -1)
+
+-- Each of these functions returns a value and the position after it, or raises an error.
+
+local function parse_escape(json, at)
+  local simple = ESCAPES[sub(json, at, at)]
+  if simple then return simple, at + 1 end
+  local code = tonumber(assert(match(json, '^u(%x%x%x%x)', at)), 16)
+  if code < 0xD800 or code > 0xDFFF then return utf8.char(code), at + 5 end
+  local low = tonumber(assert(match(json, '^\\u([dD][c-fC-F]%x%x)', at + 5)), 16)
+  assert(code < 0xDC00)
+  return utf8.char(0x10000 + (code - 0xD800) * 0x400 + low - 0xDC00), at + 11
+end
+
+-- `at` is the position after the opening quote.
+local function parse_string(json, at)
+  local parts
+  while true do
+    local plain, stop, after = match(json, '^([^"\\\0-\31]*)(["\\])()', at)
+    if assert(stop) == '"' then return parts and table.concat(parts) .. plain or plain, after end
+    parts = parts or {}
+    parts[#parts + 1] = plain
+    parts[#parts + 1], at = parse_escape(json, after)
+  end
+end
+
+local function parse_literal(json, at)
+  local text, after = match(json, '^([%w.+-]+)()', at)
+  if LITERALS[assert(text)] then return LITERALS[text], after end
+  local rest = assert(match(text, '^-?[1-9]%d*(.*)') or match(text, '^-?0(.*)'))
+  rest = match(rest, '^%.%d+(.*)') or rest
+  assert(rest == '' or find(rest, '^[eE][+-]?%d+$'))
+  return { literal = text, number = tonumber(text) }, after
+end
+
+local function next_byte(json, at)
+  local position = match(json, '^[ \t\r\n]*()', at)
+  return byte(json, position), position + 1
+end
+
+local function parse_value(json, at, depth)
+  local first, after = next_byte(json, at)
+  if first == QUOTE then return parse_string(json, after) end
+  if first ~= OPEN_LIST and first ~= OPEN_OBJECT then return parse_literal(json, after - 1) end
+  assert(depth < MAX_DEPTH)
+  local is_list = first == OPEN_LIST
+  local entries, close = {}, is_list and CLOSE_LIST or CLOSE_OBJECT
+  local value = is_list and { items = entries } or { fields = entries }
+  local separator, after_separator = next_byte(json, after)
+  while separator ~= close do
+    local key = #entries + 1
+    if not is_list then
+      key, after = parse_string(json, assert(match(json, '^[ \t\r\n]*"()', after)))
+      after = assert(match(json, '^[ \t\r\n]*:()', after))
+      -- Parsers differ in which of two equal names they take.
+      assert(entries[key] == nil)
+    end
+    entries[key], after = parse_value(json, after, depth + 1)
+    separator, after_separator = next_byte(json, after)
+    assert(separator == COMMA or separator == close)
+    after = after_separator
+  end
+  return value, after_separator
+end
+
+-- The fields of a JSON object, or nil for any other text.
+local function parse_object(json)
+  if not json or not utf8.len(json) then return nil end
+  local is_parsed, value, after = pcall(parse_value, json, 1, 0)
+  return is_parsed and not next_byte(json, after) and type(value) == 'table' and value.fields or nil
+end
+
+-- Claims
+
+local function text_of(value)
+  return type(value) == 'string' and value or value and value.literal
+end
+
+local function number_of(value)
+  return type(value) == 'table' and value.number or nil
+end
+
+local function items_of(value)
+  return type(value) == 'table' and value.items or { value }
+end
+
+-- The claim with this whole name, or else the one at this path of names.
+local function claim_of(claims, name)
+  local value = claims[name]
+  if value == nil then
+    value = { fields = claims }
+    for part in name:gmatch('[^.]+') do
+      value = type(value) == 'table' and value.fields and value.fields[part] or nil
+    end
+  end
+  return value ~= NULL and value or nil
+end
+
+local function has_any(value, allowed)
+  for _, item in ipairs(items_of(value)) do
+    if allowed[text_of(item) or false] then return true end
+  end
+  return false
+end
+
+local function has_audience(claims, audiences)
+  for _, item in ipairs(items_of(claims.aud)) do
+    if audiences[item] then return true end
+  end
+  return false
+end
+
+local function has_scopes(claims, required)
+  if next(required) == nil then return true end
+  local value, granted = claims.scope or claims.scp, {}
+  if type(value) == 'string' then
+    for scope in value:gmatch('[^ ]+') do granted[scope] = true end
+  else
+    for _, scope in ipairs(items_of(value)) do granted[scope] = true end
+  end
+  for scope in pairs(required) do
+    if not granted[scope] then return false end
+  end
+  return true
+end
+
+local function verdict_of(claims, policy, now)
+  if claims.iss ~= policy.issuer then return 'wrong issuer' end
+  if not has_audience(claims, policy.audiences) then return 'wrong audience' end
+  local expiry, start = number_of(claims.exp), number_of(claims.nbf)
+  if not expiry then return 'no expiry time' end
+  if (claims.nbf and not start) or (claims.iat and not number_of(claims.iat)) then return 'invalid time' end
+  if expiry <= now - policy.tolerance then return 'expired' end
+  if start and start > now + policy.tolerance then return 'not valid yet' end
+  if not has_scopes(claims, policy.scopes) then return 'forbidden' end
+  for _, required in ipairs(policy.claims) do
+    local value = claim_of(claims, required.name)
+    if value == nil or (required.values and not has_any(value, required.values)) then return 'forbidden' end
+  end
+  return 'valid'
+end
+
+-- Headers
+
+local function escape(character)
+  return string.format('\\u%04x', byte(character))
+end
+
+-- Text that a header would change, or that could be taken for more than one item, becomes a JSON string.
+local function header_text(text, is_item)
+  local is_plain = text ~= '' and not find(text, '^[ "]') and not find(text, ' $') and not find(text, '[\0-\31\127]')
+  if is_plain and not (is_item and find(text, ',', 1, true)) then return text end
+  return '"' .. text:gsub('[\0-\31\127",\\]', escape) .. '"'
+end
+
+local function header_value(value)
+  local text = text_of(value)
+  if text then return header_text(text, false) end
+  local texts = {}
+  for _, item in ipairs(value and value.items or {}) do
+    texts[#texts + 1] = text_of(item) and header_text(text_of(item), true) or nil
+  end
+  return #texts > 0 and table.concat(texts, ',') or nil
+end
+
+-- The argument of the action
+
+local function set_of(list)
+  local set = {}
+  for _, item in ipairs(list.items) do set[item] = true end
+  return set
+end
+
+local function read_policy(json)
+  local given = parse_object(json)
+  local policy = {
+    issuer = given.issuer,
+    audiences = set_of(given.audiences),
+    scopes = set_of(given.scopes),
+    tolerance = given.clockToleranceSeconds.number,
+    claims = {},
+    headers = {},
+  }
+  for index, claim in ipairs(given.claims.items) do
+    policy.claims[index] = { name = claim.fields.name, values = claim.fields.values and set_of(claim.fields.values) }
+  end
+  for index, header in ipairs(given.headers.items) do policy.headers[index] = header.fields.claim end
+  return policy
+end
+
+local policies = {}
+
+-- HAProxy has chosen the key by its own reading of the header. No extension is supported, so none may be critical.
+local function is_valid_header(txn, header)
+  if not header or header.crit ~= nil then return false end
+  return header.alg == txn:get_var('req.jwt_alg') and header.kid == txn:get_var('req.jwt_kid')
+end
+
+core.register_action('jwt', { 'http-req' }, function(txn, json)
+  policies[json] = policies[json] or read_policy(json)
+  local policy = policies[json]
+  local header = parse_object(txn:get_var('req.jwt_jose'))
+  local claims = parse_object(txn:get_var('req.jwt_claims'))
+  local verdict = claims and is_valid_header(txn, header) and verdict_of(claims, policy, os.time()) or 'malformed token'
+  if verdict == 'valid' then
+    for index, name in ipairs(policy.headers) do
+      local value = header_value(claim_of(claims, name))
+      if value then txn:set_var('req.jwt_header_' .. index, value) end
+    end
+  end
+  txn:set_var('txn.jwt', verdict)
+end, 1)

@@ -1,0 +1,62 @@
+// extraContext.jwtProviders. Only the operator's settings and the providers' own documents decide which URLs are fetched.
+import type { HttpAccessor } from 'rendergate';
+import { isMapping, isName, quote } from '../../common/fields.js';
+import { type ExtraContext, invalidSetting } from '../../common/settings.js';
+import { parseJson } from './json.js';
+import { type PublicKey, readJwks } from './keys.js';
+
+export interface Provider {
+  name: string;
+  issuer: string;
+  jwksUri: string | undefined;
+}
+
+const URL_PATTERN = /^https?:\/\/[^\s/?#@]+(\/[^\s#]*)?$/;
+const PERSISTENT = { persistent: true };
+
+/** Throws for an invalid setting. */
+export function providersOf({ jwtProviders }: ExtraContext): Provider[] {
+  const providers = jwtProviders ?? {};
+  if (!isMapping(providers)) throw invalidSetting('jwtProviders', providers, 'give a mapping of names to providers');
+  return Object.entries(providers).flatMap(([name, given]) => (given === null ? [] : [readProvider(name, given)]));
+}
+
+function readProvider(name: string, given: unknown): Provider {
+  const invalid = (fix: string): Error => invalidSetting(`jwtProviders.${name}`, given, fix);
+  if (!isName(name)) throw invalid('use a name of letters, digits, dots and hyphens');
+  const { issuer, jwksUri, ...others } = isMapping(given) ? given : {};
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw invalid(`remove ${quote(unknown)}; the fields are issuer and jwksUri`);
+  if (typeof issuer !== 'string' || !/^[ -~]+$/.test(issuer)) throw invalid('set issuer to the iss of its tokens');
+  if (jwksUri === undefined) {
+    if (!URL_PATTERN.test(issuer)) throw invalid('set jwksUri, because discovery needs an issuer that is a URL');
+  } else if (typeof jwksUri !== 'string' || !URL_PATTERN.test(jwksUri)) {
+    throw invalid('set jwksUri to an https:// or http:// URL');
+  }
+  return { name, issuer, jwksUri };
+}
+
+/**
+ * Undefined until the provider has answered. Throws for an answer without usable keys. The render then fails, and is
+ * repeated with the last accepted answer.
+ */
+export function fetchKeys(http: HttpAccessor, provider: Provider): PublicKey[] | undefined {
+  const url = provider.jwksUri ?? discover(http, provider);
+  const text = url === undefined ? undefined : http.fetch(url, PERSISTENT);
+  if (text === undefined) return undefined;
+  const keys = readJwks(text);
+  if ('cause' in keys) throw new Error(`the key set of the JWT provider ${provider.name} ${keys.cause}`);
+  return keys;
+}
+
+function discover(http: HttpAccessor, { name, issuer }: Provider): string | undefined {
+  const text = http.fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, PERSISTENT);
+  if (text === undefined) return undefined;
+  const invalid = (cause: string): Error => new Error(`the discovery document of the JWT provider ${name} ${cause}`);
+  const document = parseJson(text);
+  if (!isMapping(document)) throw invalid('is not a JSON object');
+  if (document['issuer'] !== issuer) throw invalid(`has the issuer ${quote(document['issuer'])}; set that one`);
+  const url = document['jwks_uri'];
+  if (typeof url !== 'string') throw invalid('has no jwks_uri');
+  return url;
+}
