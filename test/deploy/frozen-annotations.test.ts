@@ -12,9 +12,7 @@ const { allRows } = loadModule('annotations/table');
 const frozenRows = ['policy', 'routing', 'tls', 'upstream', 'affinity']
   .map((name) => readFrozen().read(`shipped-0.1/modules/${name}-annotations.js`).text)
   .join('');
-// A backend behind passthrough checks client certificates itself.
-// Without `satisfy`, a request must pass every rule.
-const rows = allRows().filter(({ access, name }) => (access && name !== 'satisfy') || name === 'ssl-passthrough');
+const rows = allRows().filter(({ access, opensIfIgnored = access }) => opensIfIgnored);
 const newer = rows.filter(({ name }) => !frozenRows.includes(`name: '${name}'`));
 
 const objectsWith = (name: string, annotations: object): object[] => [
@@ -27,7 +25,7 @@ const base = [ingressClass, gatewayClass, gateway('shop', 'edge'), ...service('s
 
 it('denies them on Ingresses and routes, whatever unsupportedAccessRules says', async () => {
   const cluster = await openCluster(base, { unsupportedAccessRules: 'warn' }, undefined, undefined, FROZEN);
-  expect(newer.map(({ name }) => name)).toEqual(expect.arrayContaining(['auth-url', 'deny-paths']));
+  expect(newer.map(({ name }) => name)).toEqual(expect.arrayContaining(['auth-url', 'deny-paths', 'ssl-passthrough']));
   for (const row of newer) {
     for (const object of annotated(row))
       expect(await cluster.review(object)).toMatchObject({

@@ -14,6 +14,8 @@ const ANNOTATIONS = {
   sslPassthrough: {
     name: 'ssl-passthrough',
     changesMatching: true,
+    // The Service may check client certificates itself.
+    opensIfIgnored: true,
     parse: parsePassthrough,
     expected: '"true" or "false"',
     description:

@@ -34,6 +34,8 @@ const ANNOTATIONS = {
     // ingress-nginx takes any other value as "all".
     parse: (value) => value === 'any',
     access: true,
+    // Without it, a request must pass every rule.
+    opensIfIgnored: false,
     expected: 'any or all',
     description:
       'With `any`, an allowed address, a token, a password or the authentication service [is enough](access.md#satisfy-any).',
