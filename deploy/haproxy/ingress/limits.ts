@@ -1,24 +1,58 @@
-// Limits that depend only on the Ingress, so that no other object can make it exceed them later.
+// The limit depends only on the Ingress, so that no other object can make it exceed it later.
 import { fail } from 'rendergate';
-import { routeKey } from './claims.js';
-import { hasExactEntry, markerKey } from './paths/marked-sites.js';
-import type { IngressRules } from './types.js';
+import type { Settings } from '../annotations/table.js';
+import { rankOf } from '../common/claims.js';
+import { objectKey, silenced } from '../common/instance.js';
+import { assumingWinners, fits, mapText, type Metered } from '../common/metering.js';
+import { withImplicitDefault } from './backends/implicit-default.js';
+import { readAliases } from './hosts/aliases.js';
+import { hasExactEntry } from './paths/marked-sites.js';
+import { ownEntries, type PathEntry } from './paths/path-map.js';
+import { unroutedEntry } from './snippets/server-snippets.js';
+import type { IngressInstance, IngressPlan, IngressRules } from './types.js';
 
-/** Just below the default of render.maxInstanceBytes. */
-const MAX_LENGTH = 1000000;
+/** So few hosts and paths fit even at their greatest length, and are not measured. */
+const FEW = 200;
 
-/** Counts the paths that other Ingresses serve at present too. */
-export function checkPathsLength({ backends, fallback, hosts }: IngressRules, hasExpressions: boolean): void {
-  const lineLength = (key: string, backend: number): number => key.length + (backends[backend]?.name.length ?? 0) + 2;
-  let length = 0;
-  for (const { host, routes } of hosts) {
-    if (fallback !== null) length += lineLength(`=${host}`, fallback);
-    if (hasExpressions || routes.some(hasExactEntry)) length += `${markerKey(host)} !\n`.length;
-    for (const route of routes) length += lineLength(routeKey(host, route), route.backend);
-  }
-  if (length <= MAX_LENGTH) return;
-  fail('spec.rules', 'the paths are too many or too long', {
-    expected: `at most ${MAX_LENGTH} characters of hosts, paths and backend names, not ${length}`,
-    fix: 'move some paths to another Ingress',
+const REASON = 'the paths are too many or too long';
+const DETAILS = {
+  expected: 'hosts, paths and backend names that fit in render.maxInstanceBytes',
+  fix: 'move some paths to another Ingress',
+};
+
+/**
+ * Denies an Ingress whose lines in paths.map would not fit if it served everything that it asks for.
+ * @param rules With the paths that other Ingresses or namespaces have at present.
+ */
+export function checkPathsFit(instance: IngressInstance & Metered, settings: Settings, rules: IngressRules): void {
+  if (rules.hosts.reduce((sum, { routes }) => sum + 1 + routes.length, 0) <= FEW) return;
+  const hasExpressions = Boolean(settings.useRegex || settings.rewriteTarget);
+  const own: IngressPlan = { ...rules, rank: rankOf(instance), certificates: [], marks: true };
+  const asOwner = { ...instance, extraContext: { ...instance.extraContext, hostOwnership: {} } };
+  const named = rules.hosts.map(({ host }) => host).filter((host) => host !== '*');
+  const aliases = readAliases(silenced(instance), settings, named);
+  const whole = { ...own, ...withImplicitDefault(asOwner, settings, rules), aliases };
+  const unrouted = settings.serverSnippet && whole.fallback === null ? named : [];
+  const entries = [
+    ...entriesAlone(instance, whole, hasExpressions),
+    ...unrouted.map((host) => unroutedEntry(host, own.rank)),
+  ];
+  if (fits(instance, () => mapText(entries))) return;
+  if (!fits(instance, () => mapText(entriesAlone(instance, own, hasExpressions)))) fail('spec.rules', REASON, DETAILS);
+  // Only the lines for annotations are too many. Other Ingresses may have those hosts, so a stored one can be served.
+  const deny = { field: 'spec.rules', reason: REASON, ...DETAILS, ownChangesOnly: true };
+  instance.event('Warning', 'LimitExceeded', `${objectKey(instance)}: ${REASON}; ${DETAILS.fix}`, { deny });
+}
+
+function entriesAlone(instance: IngressInstance, plan: IngressPlan, hasExpressions: boolean): PathEntry[] {
+  const { rank, hosts, aliases = [] } = plan;
+  const routesOf = new Map(hosts.map(({ host, routes }) => [host, routes]));
+  const aliasOf = new Map(aliases.map((alias) => [alias.name, { ...alias, rank }]));
+  const alone = assumingWinners(instance, (cell, key) => {
+    if (cell === 'alias') return aliasOf.get(key);
+    if (cell === 'host') return routesOf.has(key) ? rank : undefined;
+    if (cell === 'marker') return hasExpressions || routesOf.get(key)?.some(hasExactEntry) ? rank : undefined;
+    return cell === 'route' ? rank : undefined;
   });
+  return ownEntries(alone, plan);
 }

@@ -4,6 +4,7 @@ import { readAnnotations } from '../annotations/read.js';
 import { annotationField } from '../annotations/table.js';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
+import type { Metered } from '../common/metering.js';
 import { cookieIdentity } from '../features/affinity/feature.js';
 import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
@@ -17,6 +18,7 @@ import { warnAboutHeaderSize } from './header-size.js';
 import { readAliases } from './hosts/aliases.js';
 import { hasWholeHost, mayServe, permittedRules } from './hosts/ownership.js';
 import { withImplicitDefault } from './backends/implicit-default.js';
+import { checkPathsFit } from './limits.js';
 import { claimMarker, hasExactEntry } from './paths/marked-sites.js';
 import { defaultHosts } from './paths/route-patterns.js';
 import { readRules } from './rules.js';
@@ -28,7 +30,7 @@ import { warnAboutUnusedRouting } from './unused-annotations.js';
 import { denyDamagedUpstreamSecret, publishUpstreamTls } from './backends/upstream.js';
 
 /** Validates an Ingress, then publishes its plan and its claims to routes, certificates and hosts. */
-export function publishIngress(instance: IngressInstance): void {
+export function publishIngress(instance: IngressInstance & Metered): void {
   const { shared } = instance;
   const rank = rankOf(instance);
   const nginx = usesNginx(instance);
@@ -38,6 +40,7 @@ export function publishIngress(instance: IngressInstance): void {
   warnAboutHeaderSize(instance, settings);
   const requested = readRules(instance, settings);
   if (settings.canary) return publishCanary(instance, settings, requested, rank);
+  checkPathsFit(instance, settings, requested);
   const rules = withImplicitDefault(instance, settings, permittedRules(instance, settings, requested));
   const { challenges = [], hosts } = rules;
   const namedHosts = hosts.map(({ host }) => host).filter((host) => host !== '*');

@@ -10,7 +10,6 @@ import { isChallengePath, MAX_KEY_LENGTH, parsePath } from '../common/url-paths.
 import { separateChallenges } from './acme.js';
 import { addBackend } from './backends/refs.js';
 import { routeKey } from './claims.js';
-import { checkPathsLength } from './limits.js';
 import { matchOf, parsePathType, pathMatchingOf } from './paths/path-types.js';
 import type { BackendRef, IngressInstance, IngressPlan, IngressRules, PathRule } from './types.js';
 
@@ -69,7 +68,6 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
     hosts: [...hosts].map(([host, routes]) => ({ host, routes })),
   });
   if (settings.appRoot && !settings.canary) addRootRoutes(read);
-  if (!settings.canary) checkPathsLength(read, Boolean(settings.useRegex || settings.rewriteTarget));
   return read;
 }
 

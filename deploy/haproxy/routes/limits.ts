@@ -1,17 +1,28 @@
 // A route's size also depends on other objects: the listeners that it attaches to, and the Services that exist.
 // So the limits that deny a route are far below what can be served, and they assume that every reference resolves.
 import { fail, toJson } from 'rendergate';
-import { checkMapEntries, claimedMarkers, mapEntryLengths, MAX_LINE_LENGTH } from './map.js';
-import type { RoutePlan, RouteSite } from './types.js';
+import { assumingWinners, countThatFit, mapText, type Metered } from '../common/metering.js';
+import { withRouteHostname } from './hostname-precedence.js';
+import {
+  checkMapEntries,
+  indexEntries,
+  mapEntryLengths,
+  MAX_LINE_LENGTH,
+  patternEntries,
+  writePatterns,
+} from './map.js';
+import type { RouteInstance, RoutePlan, RouteSite } from './types.js';
 
 // These deny a change of the route. They keep it within the render time of a review.
 const MAX_COMBINATIONS = 1024;
 const MAX_PLAN_LENGTH = 200000;
 
-// These keep each instance of a stored route within render.maxInstanceBytes.
+/** Bounds the render time of a stored route. */
 const MAX_SERVED_COMBINATIONS = 8192;
-const MAX_SERVED_ENTRIES_LENGTH = 1000000;
-const MAX_SERVED_CLAIMS_LENGTH = 740000;
+
+// A route within both of these uses a fraction of each size limit, and is not measured.
+const FEW_COMBINATIONS = 256;
+const SHORT_ENTRIES_LENGTH = 100000;
 
 /** No match of a shorter plan can exceed the length of a line. */
 const SHORT_PLAN_LENGTH = 1000;
@@ -31,7 +42,7 @@ export function checkAdmissionLimits(plan: RoutePlan): void {
   const planLength = checkPlanLength(plan);
   checkMapEntries(plan);
   const longestSite = { listener: '.'.repeat(121), hostname: `*${'.a'.repeat(126)}` };
-  if (planLength > SHORT_PLAN_LENGTH && fittingSites({ ...plan, sites: [longestSite] }).length === 0) {
+  if (planLength > SHORT_PLAN_LENGTH && !hasShortLines(mapEntryLengths({ ...plan, sites: [longestSite] }))) {
     fail('spec.rules', 'a match would be too long for HAProxy on a listener with a long hostname', {
       expected: `map entries of at most ${MAX_LINE_LENGTH} characters, including a hostname and a listener of the greatest length`,
       fix: 'match fewer or shorter header and query values',
@@ -53,22 +64,52 @@ export function checkPlanLength({ rules, backends }: RoutePlan): number {
   return length;
 }
 
-/** The first sites of a route, as many as can be served. */
-export function fittingSites(plan: RoutePlan): RouteSite[] {
+/**
+ * The first sites of a route, as many as can be served.
+ * @param plan With every reference resolved.
+ * @param countPublishable How many of the first sites the route's own instance has room for.
+ */
+export function fittingSites(
+  instance: RouteInstance & Metered,
+  plan: RoutePlan,
+  countPublishable: (sites: RouteSite[]) => number,
+): RouteSite[] {
   const matches = matchCount(plan);
-  const sites = [];
-  let entries = 0;
-  let claims = 0;
-  for (const site of plan.sites.slice(0, Math.floor(MAX_SERVED_COMBINATIONS / matches))) {
+  let total = 0;
+  const sites = plan.sites.slice(0, Math.floor(MAX_SERVED_COMBINATIONS / matches)).filter((site) => {
     const lengths = mapEntryLengths({ ...plan, sites: [site] });
-    entries += lengths.reduce((sum, length) => sum + length + 2, 0);
-    const markers = claimedMarkers({ ...plan, sites: [site] }).length;
-    claims += (matches + markers) * (plan.rank.length + 2) + toJson(site).length + 13;
-    if (site.routeHostname) claims += site.routeHostname.length + 2;
-    if (entries > MAX_SERVED_ENTRIES_LENGTH || claims > MAX_SERVED_CLAIMS_LENGTH) break;
-    if (lengths.every((length) => length <= MAX_LINE_LENGTH)) sites.push(site);
-  }
-  return sites;
+    for (const length of lengths) total += length;
+    return hasShortLines(lengths);
+  });
+  if (sites.length * matches <= FEW_COMBINATIONS && total <= SHORT_ENTRIES_LENGTH) return sites;
+
+  const publishable = sites.slice(0, countPublishable(sites));
+  const index = publishable.map((site) => longestEntries(instance, plan, site, indexEntries));
+  const patterns = publishable.map((site) => longestEntries(instance, plan, site, patternEntries));
+  const count = Math.min(
+    countThatFit(instance, index, (part) => mapText(part.flat())),
+    countThatFit(instance, patterns, (part) => writePatterns(instance, part.flat())),
+  );
+  return sites.slice(0, count);
+}
+
+/** Other routes decide under which of its two hostnames a site is written. */
+function longestEntries<Entry extends { key: string; value: string }>(
+  instance: RouteInstance,
+  plan: RoutePlan,
+  site: RouteSite,
+  entriesOf: (instance: RouteInstance, plan: RoutePlan) => Entry[],
+): Entry[] {
+  const alone = assumingWinners(instance, () => plan.rank);
+  const variants = [...new Set([site, withRouteHostname(site)])].map((one) =>
+    entriesOf(alone, { ...plan, sites: [one] }),
+  );
+  const lengthOf = (entries: Entry[]): number => String(mapText(entries)).length;
+  return variants.reduce((longest, entries) => (lengthOf(entries) > lengthOf(longest) ? entries : longest));
+}
+
+function hasShortLines(lengths: number[]): boolean {
+  return lengths.every((length) => length <= MAX_LINE_LENGTH);
 }
 
 function matchCount({ rules }: RoutePlan): number {

@@ -1,5 +1,5 @@
 // The entries of httproutes.map. httproutes.map.eta describes their format.
-import { fail, sha256, sortBy } from 'rendergate';
+import { fail, sha256, sortBy, text } from 'rendergate';
 import { backendNameFor } from '../backend-tls/identities.js';
 import { winnerOf } from '../common/cells.js';
 import type { Instance, PlanReader } from '../common/instance.js';
@@ -21,6 +21,7 @@ import {
 import { requestPattern } from './pattern.js';
 import type { RoutePlan } from './types.js';
 
+type PatternEntry = { precedence: string; key: string; value: string };
 type Placed = Pick<SiteMatch, 'site' | 'match'>;
 
 /** The frontend has a lookup for each number of labels after "*.". A longer wildcard gets a pattern. */
@@ -78,8 +79,7 @@ function servedPlan(instance: PlanReader): RoutePlan | undefined {
 }
 
 /** The entries for map_beg: matches without conditions, and markers for the paths that have others. */
-export function indexEntries(instance: PlanReader): { key: string; value: string }[] {
-  const plan = servedPlan(instance);
+export function indexEntries(instance: PlanReader, plan = servedPlan(instance)): { key: string; value: string }[] {
   if (!plan) return [];
   const candidates = candidatesOf(plan);
   const indexed = wonCandidates(instance, plan, candidates.filter(isIndexed));
@@ -104,10 +104,6 @@ export function claimMarkers({ shared }: Pick<Instance, 'shared'>, plan: RoutePl
       title: null,
     });
   }
-}
-
-export function claimedMarkers(plan: RoutePlan): string[] {
-  return [...placesOf(plan).keys()].filter(isOfHost);
 }
 
 function placesOf(plan: RoutePlan): Map<string, Placed[]> {
@@ -143,20 +139,24 @@ function listValue(plan: RoutePlan, place: string, candidates: SiteMatch[]): str
   const ordered = sortBy(candidates, (candidate) => precedenceOf(plan, candidate));
   const list = matchList(ordered.map((candidate) => ({ match: candidate.match, value: valueOf(plan, candidate) })));
   const value = [specificityOf(first), place.slice(place.indexOf('/'), -1), list].join('|');
-  // The size limits of a route count only its patterns, so the entry must not be longer than those.
+  // The limits that deny a route count only its patterns, so the entry must not be longer than those.
   const room = candidates.reduce((sum, candidate) => sum + entryLength(plan, candidate), 0) - place.length;
   return value.length <= Math.min(room, MAX_LIST_LENGTH) ? value : undefined;
 }
 
 /** The entries for map_reg, which have to be written in the order of `precedence`. */
-export function patternEntries(instance: PlanReader): { precedence: string; key: string; value: string }[] {
-  const plan = servedPlan(instance);
+export function patternEntries(instance: PlanReader, plan = servedPlan(instance)): PatternEntry[] {
   if (!plan) return [];
   const candidates = candidatesOf(plan).filter((candidate) => !isIndexed(candidate));
   return wonCandidates(instance, plan, candidates).map((candidate) => ({
     ...entryOf(plan, candidate),
     precedence: precedenceOf(plan, candidate),
   }));
+}
+
+/** `unique` writes the lines of all routes in the order of their keys. */
+export function writePatterns({ shared }: Pick<Instance, 'shared'>, entries: PatternEntry[]): void {
+  for (const { precedence, key, value } of entries) shared.unique('pattern', precedence, text`${key} ${value}`);
 }
 
 function isIndexed(candidate: Placed): boolean {

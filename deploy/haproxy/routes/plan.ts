@@ -3,6 +3,7 @@ import { listOf, parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
+import { countThatFit, type Metered } from '../common/metering.js';
 import { attempt, describeProblem, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { claimUserlist } from '../features/basic-auth/userlists.js';
@@ -28,7 +29,7 @@ const MAX_HOSTNAMES = 16;
  * A route that cannot be served has no matches, unless it restricts access: another route could then take its requests.
  */
 export function publishRoute(
-  instance: RouteInstance,
+  instance: RouteInstance & Metered,
   parents: RouteParent[],
 ): { attachments: Attachment[]; findings: RouteFindings } {
   const access = checkRouteAccess(instance);
@@ -50,6 +51,20 @@ export function publishRoute(
   warnOfShadowedHostnames(instance, parents, sites);
   const isRestricted = access.restricts || listOf(instance.item.spec?.rules).some(hasAccessFilter);
   const excess: RouteProblem[] = [];
+  const publishAttached = (): void => {
+    for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
+  };
+  const countPublishable = (plan: RoutePlan, wanted: RouteSite[]): number => {
+    const addSites = (part: RouteSite[]): void => {
+      publishSites(instance, parents, { ...plan, sites: part }, findings);
+      instance.shared.publish('plan', routeId(instance), { rank: plan.rank, sites: part, rules: [], backends: [] });
+    };
+    return countThatFit(instance, wanted, addSites, () => {
+      publishPlan(instance, parents, { ...plan, sites: [] }, findings);
+      publishAttached();
+      declareRouteFaults(instance, findings);
+    });
+  };
   const tryToServe = (): true | undefined => {
     const { ifResolved, ...rules } = readRouteRules(instance, findings, access);
     const plan = { rank: routeRank(instance), sites, ...rules, ...(users && { users }), ...(blocked && { blocked }) };
@@ -58,7 +73,15 @@ export function publishRoute(
     attempt(excess, () => checkAdmissionLimits(largest));
     if (findings.rejection.length > 0 && !isRestricted) return true;
     if (excess.length > 0) checkPlanLength(plan);
-    const served = sitesWithinCopies(fittingSites(largest), largest, findings.unresolved);
+    const variants = ifResolved ? [largest, plan] : [plan];
+    const fit = (wanted: RouteSite[]): RouteSite[] =>
+      fittingSites(instance, { ...largest, sites: wanted }, (part) =>
+        Math.min(...variants.map((one) => countPublishable(one, part))),
+      );
+    const fitting = fit(sites);
+    const usable = sitesWithinCopies(fitting, largest, findings.unresolved);
+    // A site that has lost its client certificate can have longer backend names.
+    const served = usable === fitting ? fitting : fit(usable);
     if (served.length > 0) {
       findings.isHeld = findings.rejection.length > 0 || restriction !== undefined;
       publishPlan(instance, parents, { ...plan, sites: served }, findings);
@@ -70,9 +93,7 @@ export function publishRoute(
   };
   // After a rejection, the plan has no filters and one backend, so it may fit now.
   if (!attempt(findings.rejection, tryToServe) && isRestricted) attempt([], tryToServe);
-  if (findings.isHeld || (findings.rejection.length === 0 && !restriction)) {
-    for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
-  }
+  if (findings.isHeld || (findings.rejection.length === 0 && !restriction)) publishAttached();
 
   declareRouteFaults(instance, findings);
   const isWithdrawn = findings.rejection.length > 0 && !findings.isHeld;
@@ -116,12 +137,16 @@ function sitesOf(listeners: Attachment['listeners']): RouteSite[] {
 }
 
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {
-  declareRoute(instance, parents, plan, findings);
-  claimMatches(instance, plan);
-  claimMarkers(instance, plan);
+  publishSites(instance, parents, plan, findings);
   publishForwarding(instance, plan);
   if (plan.users) claimUserlist(instance, plan.users, plan.rank);
   instance.shared.publish('plan', routeId(instance), plan);
+}
+
+function publishSites(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {
+  declareRoute(instance, parents, plan, findings);
+  claimMatches(instance, plan);
+  claimMarkers(instance, plan);
 }
 
 /**

@@ -1,6 +1,8 @@
-import { toJson } from 'rendergate';
-import type { Rank } from '../common/cells.js';
-import type { Split, StreamListener } from './types.js';
+import { assumingWinners, fits, mapText, type Metered } from '../common/metering.js';
+import { largest } from '../common/search.js';
+import type { RouteInstance } from '../routes/types.js';
+import { streamEntries } from './map.js';
+import type { StreamListener, StreamPlan } from './types.js';
 
 // The limits of the CRDs.
 export const MAX_HOSTNAMES = 1024;
@@ -13,20 +15,37 @@ export const MAX_WILDCARD_LABELS = 10;
 /** Leaves room for the servers in the size limit for backends. */
 export const MAX_SOURCE_RANGES = 10000;
 
-/** Keeps the plan, the claims and the map entries of a route within render.maxInstanceBytes. */
-const MAX_LENGTH = 850000;
-const OVERHEAD = 60;
+/** Of listener and hostname. Bounds the render time of a route. */
+const MAX_COMBINATIONS = 8192;
+/** So few hostnames on listeners fit even at their greatest length, and are not measured. */
+const FEW = 16;
 
-/** The listeners and hostnames that fit, in their order. Other objects decide how many listeners a route has. */
-export function fittingListeners(listeners: StreamListener[], splits: Split[], rank: Rank): StreamListener[] {
-  const unused = new Map(splits.map((split) => [split.name, toJson(split).length]));
-  let room = MAX_LENGTH;
-  return listeners.flatMap((listener) => {
-    const { id, name, split } = listener;
-    room -= id.length + name.length + split.length + 3 * OVERHEAD + (unused.get(split) ?? 0);
-    unused.delete(split);
-    const perHostname = id.length + Math.max(2 * rank.length, split.length) + OVERHEAD;
-    const hostnames = listener.hostnames.filter((hostname) => (room -= 2 * hostname.length + perHostname) >= 0);
-    return hostnames.length > 0 ? [{ ...listener, hostnames }] : [];
-  });
+/** The plan with the first listeners and hostnames, as many as fit. Other objects decide how many listeners a route has. */
+export function fittingPlan(
+  instance: RouteInstance & Metered,
+  plan: StreamPlan,
+  publish: (plan: StreamPlan) => void,
+): StreamPlan {
+  const requested = plan.listeners.reduce((sum, { hostnames }) => sum + hostnames.length, 0);
+  const all = Math.min(requested, MAX_COMBINATIONS);
+  const alone = assumingWinners(instance, () => plan.rank);
+  const hasRoom = (count: number): boolean =>
+    fits(instance, () => {
+      const part = withFirstHostnames(plan, count);
+      publish(part);
+      return mapText(streamEntries(alone, part).entries);
+    });
+  return withFirstHostnames(plan, all <= FEW || hasRoom(all) ? all : largest(0, all - 1, hasRoom));
+}
+
+function withFirstHostnames(plan: StreamPlan, count: number): StreamPlan {
+  const listeners: StreamListener[] = [];
+  let left = count;
+  for (const listener of plan.listeners) {
+    const hostnames = listener.hostnames.slice(0, left);
+    left -= hostnames.length;
+    if (hostnames.length > 0) listeners.push({ ...listener, hostnames });
+  }
+  const splits = plan.splits.filter(({ name }) => listeners.some(({ split }) => split === name));
+  return { ...plan, listeners, splits };
 }

@@ -14,15 +14,15 @@ export function hostKey(listener: string, hostname: string): string {
 export function streamEntries(
   instance: PlanReader,
   { rank, listeners, splits }: StreamPlan,
-): { entries: [key: string, value: string][]; losses: Map<number, string> } {
-  const entries = splits.map((split): [string, string] => [split.name, valueOf(split)]);
+): { entries: { key: string; value: string }[]; losses: Map<number, string> } {
+  const entries = splits.map((split) => ({ key: split.name, value: valueOf(split) }));
   const losses = new Map<number, string>();
   for (const { id, name, parents, hostnames, split } of listeners) {
     const lost = hostnames.flatMap((hostname) => {
       const key = hostKey(id, hostname);
       const winner = winnerOf(instance.shared, 'routes', 'stream-host', key);
       if (winner !== rank) return [{ hostname, winner }];
-      entries.push([key, split]);
+      entries.push({ key, value: split });
       return [];
     });
     if (!lost[0]) continue;

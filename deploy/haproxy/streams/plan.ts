@@ -1,11 +1,12 @@
 import { unique } from 'rendergate';
 import type { Instance } from '../common/instance.js';
+import type { Metered } from '../common/metering.js';
 import { attempt, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { declareRouteFaults } from '../routes/traffic.js';
 import type { Attachment, RouteFindings, RouteInstance, RouteParent } from '../routes/types.js';
 import { checkStreamAccess } from './access.js';
-import { fittingListeners } from './limits.js';
+import { fittingPlan } from './limits.js';
 import { attachStreamRoute, readHostnames, reportOmitted } from './listeners.js';
 import { hostKey } from './map.js';
 import { closedSplit, readRule, splitOf } from './splits.js';
@@ -20,13 +21,13 @@ export function streamPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'
  * Validates a route, and publishes its plan, its claims and what its status reports. An invalid route has no hostnames,
  * unless it restricts access: another route could then take its connections.
  */
-export function publishStreamRoute(instance: RouteInstance, parents: RouteParent[]): void {
+export function publishStreamRoute(instance: RouteInstance & Metered, parents: RouteParent[]): void {
   const { restricts, restriction, isBlocked } = checkStreamAccess(instance);
   const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], ignored: [], unresolved: [], isBlocked };
   const hostnames = readHostnames(instance, findings.rejection);
   const refs = attempt(findings.rejection, () => readRule(instance, findings)) ?? [];
   const attached = attachStreamRoute(instance, parents, hostnames ?? ['*'], findings.unresolved);
-  const { attachments, transports } = attached;
+  const { transports } = attached;
   // The references of a route without listeners are checked too.
   if (transports.size === 0) splitOf(instance, refs, { isPassthrough: true }, findings.unresolved);
   const problem = restriction ?? findings.rejection[0];
@@ -35,20 +36,24 @@ export function publishStreamRoute(instance: RouteInstance, parents: RouteParent
     return problem ? closedSplit(instance, transport, problem) : split;
   });
 
-  if (hostnames && (!problem || restricts)) {
-    const rank = routeRank(instance);
-    const listeners = fittingListeners(attached.listeners, splits, rank);
-    const used = splits.filter(({ name }) => listeners.some(({ split }) => split === name));
-    reportOmitted(instance, parents, attached, listeners);
-    findings.isHeld = problem !== undefined && listeners.length > 0;
-    if (listeners.length > 0) publishPlan(instance, parents, { rank, listeners, splits: used });
-  }
-  if (!problem || findings.isHeld) {
-    const accepted = attachments.flatMap(({ listeners, refusal }) => (refusal ? [] : listeners.map(({ id }) => id)));
-    for (const id of unique(accepted)) instance.shared.publish(`attached ${id}`, routeId(instance), true);
-  }
-  declareRouteFaults(instance, findings);
-  publishReport(instance, attachments, findings, restriction);
+  // It changes no argument, because it also runs for plans that are only measured.
+  const publish = (plan?: StreamPlan): void => {
+    const attachments = attached.attachments.map((attachment) => ({ ...attachment }));
+    const outcome = { ...findings };
+    if (plan) {
+      reportOmitted(instance, parents, { ...attached, attachments }, plan.listeners);
+      outcome.isHeld = problem !== undefined && plan.listeners.length > 0;
+      if (plan.listeners.length > 0) publishPlan(instance, parents, plan);
+    }
+    if (!problem || outcome.isHeld) {
+      const accepted = attachments.flatMap(({ listeners, refusal }) => (refusal ? [] : listeners.map(({ id }) => id)));
+      for (const id of unique(accepted)) instance.shared.publish(`attached ${id}`, routeId(instance), true);
+    }
+    declareRouteFaults(instance, outcome);
+    publishReport(instance, attachments, outcome, restriction);
+  };
+  if (!hostnames || (problem && !restricts)) return publish();
+  publish(fittingPlan(instance, { rank: routeRank(instance), listeners: attached.listeners, splits }, publish));
 }
 
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: StreamPlan): void {

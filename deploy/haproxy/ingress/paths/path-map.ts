@@ -1,4 +1,5 @@
 // Resolves the claims of an Ingress to lines of paths.map. `lostTo` names the Ingress that has the line instead.
+import { type SafeText, text } from 'rendergate';
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { isOtherNamespace, lossReason, ownerOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
@@ -7,23 +8,39 @@ import { enforcesOwnership } from '../../features/host-ownership/settings.js';
 import { canaryFields, routeValue } from '../canary/backends.js';
 import { backendNameAt, routeKey } from '../claims.js';
 import { aliasLostTo, hostRedirects } from '../hosts/aliases.js';
+import { unroutedEntries } from '../snippets/server-snippets.js';
+import { markedHosts, markerKey } from './marked-sites.js';
 import { defaultHosts, regexOwner, usesRegex } from './route-patterns.js';
 import { looksLikePattern, warnAboutLiteralPath } from '../rules.js';
 import type { IngressPlan } from '../types.js';
 
 type Reader = PlanReader & Pick<Instance, 'extraContext'>;
 
-interface PathEntry {
+export interface PathEntry {
   key: string;
-  title: string;
-  backend: string;
-  /** Follows the backend. */
-  canary: string;
-  lostTo: string | undefined;
+  value: string;
+  /** Follows the value. */
+  canary?: string;
+  /** Names the entry if it is lost. */
+  title?: string | SafeText;
+  lostTo?: string | undefined;
 }
 
-export function pathEntries(instance: Reader, plan: IngressPlan | undefined): PathEntry[] {
+/** The entries that the Ingress has asked for itself, in the order in which they are written. */
+export function ownEntries(instance: Reader, plan: IngressPlan | undefined): PathEntry[] {
   if (!plan) return [];
+  const markers = markedHosts(instance, plan).map((host) => ({ key: markerKey(host), value: '!' }));
+  const paths = pathEntries(instance, plan);
+  const defaults = defaultEntries(instance, plan).map(({ host, backend, lostTo }) => ({
+    key: `=${host}`,
+    value: backend,
+    title: text`the default backend for ${host}`,
+    lostTo,
+  }));
+  return [...markers, ...paths, ...defaults, ...aliasEntries(instance, plan), ...unroutedEntries(instance, plan)];
+}
+
+export function pathEntries(instance: Reader, plan: IngressPlan): PathEntry[] {
   const entries = [];
   for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])]) {
     if (host !== '*') warnAboutOtherNamespaces(instance, host);
@@ -41,14 +58,14 @@ export function pathEntries(instance: Reader, plan: IngressPlan | undefined): Pa
       // The host's table has the route. Its key would also take the path without the slash.
       if (!lostTo && isRegex && !route.exact && /.\/$/.test(route.regex ?? '')) continue;
       const canary = canaryFields(instance, plan, key, route.backend);
-      entries.push({ key, title, backend: backendNameAt(plan, route.backend), canary, lostTo });
+      entries.push({ key, title, value: backendNameAt(plan, route.backend), canary, lostTo });
     }
   }
   return entries;
 }
 
 /** Only the oldest Ingress that names a host can set its default backend. */
-export function defaultEntries(
+function defaultEntries(
   instance: Reader,
   plan: IngressPlan | undefined,
 ): { host: string; backend: string; lostTo: string | undefined }[] {
@@ -67,14 +84,14 @@ export function defaultEntries(
 }
 
 /** The entries for redirected hosts. Warns about aliases that clash with other Ingresses. */
-export function aliasEntries(instance: Reader, plan: IngressPlan | undefined): { key: string; backend: string }[] {
+function aliasEntries(instance: Reader, plan: IngressPlan | undefined): PathEntry[] {
   for (const alias of plan?.aliases ?? []) {
     const lostTo = aliasLostTo(instance, alias);
     const annotation = alias.redirect ? 'from-to-www-redirect' : 'server-alias';
     if (lostTo) warn(instance, 'AliasIgnored', `${annotation} is ignored for ${alias.name}, which ${lostTo} serves`);
     else warnAboutOtherNamespaces(instance, alias.name);
   }
-  return hostRedirects(instance, plan).map(({ name, backend }) => ({ key: `=${name}`, backend }));
+  return hostRedirects(instance, plan).map(({ name, backend }) => ({ key: `=${name}`, value: backend }));
 }
 
 /** If another Ingress won the claim, warns and returns its name. */

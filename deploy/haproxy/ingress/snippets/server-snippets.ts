@@ -102,7 +102,11 @@ export function unroutedBackend(rank: Rank): string {
 }
 
 /** Entries of paths.map. */
-export function unroutedEntries(instance: Reader, plan: IngressPlan | undefined): { key: string; backend: string }[] {
+export function unroutedEntries(instance: Reader, plan: IngressPlan | undefined): { key: string; value: string }[] {
   if (!plan) return [];
-  return unroutedHosts(instance, plan).map((host) => ({ key: `=${host}`, backend: unroutedBackend(plan.rank) }));
+  return unroutedHosts(instance, plan).map((host) => unroutedEntry(host, plan.rank));
+}
+
+export function unroutedEntry(host: string, rank: Rank): { key: string; value: string } {
+  return { key: `=${host}`, value: unroutedBackend(rank) };
 }
