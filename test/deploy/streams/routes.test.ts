@@ -222,9 +222,9 @@ describe('routes', () => {
       );
     await withStored([wide(1), route], async () => {
       expect(await entries()).toHaveLength(1025);
-      await cluster.store(wide(3));
+      await cluster.store(wide(6));
       expect(cluster.world.runtime.coordinator.quarantined).toEqual([]);
-      expect(conditionsOf(route)[0]?.message).toContain('too large to be served in full on listener l1');
+      expect(conditionsOf(route)[0]?.message).toContain('too large to be served in full on listener l4');
     });
   }, 60_000);
 });
