@@ -52,6 +52,24 @@ describe('an Ingress', () => {
       await expectSameAsCold(cluster, [...base, full], 'paths.map');
     });
   });
+
+  it("is denied for solver paths that fit only while another tenant's are served", async () => {
+    const paths = times(COUNT, (index) => `/.well-known/acme-challenge/${String(index).padStart(80, '0')}`);
+    const rules = [
+      rule(host, ['Prefix', '/', 'web'], ...paths.map((path) => ['Exact', path, 'cm-acme-http-solver-a'] as const)),
+    ];
+    const older = [paths.slice(0, COUNT / 2), paths.slice(COUNT / 2)].map((half, index) => {
+      const spec = { rules: [rule(host, ...half.map((path) => ['Exact', path, 'web'] as const))] };
+      return createdIn(2020, ingress('b', `web-${index}`, spec));
+    });
+    await withCheckedCluster([...base, ...older], async (cluster) => {
+      const solver = ingress('a', 'web', { rules });
+      expect((await cluster.review(solver)).message).toContain('spec.rules: the paths are too many');
+      // As after an upgrade from a release that admitted it.
+      await cluster.store(solver);
+      expect(await linesWith(cluster, 'paths.map', ' a_web_web_')).toHaveLength(1);
+    });
+  });
 });
 
 describe('an HTTPRoute on more listeners than fit', () => {

@@ -25,9 +25,10 @@ const DETAILS = {
  * @param rules With the paths that other Ingresses or namespaces have at present.
  */
 export function checkPathsFit(instance: IngressInstance & Metered, settings: Settings, rules: IngressRules): void {
-  if (rules.hosts.reduce((sum, { routes }) => sum + 1 + routes.length, 0) <= FEW) return;
+  if ([...rules.hosts, ...(rules.challenges ?? [])].reduce((sum, { routes }) => sum + 1 + routes.length, 0) <= FEW)
+    return;
   const hasExpressions = Boolean(settings.useRegex || settings.rewriteTarget);
-  const own: IngressPlan = { ...rules, rank: rankOf(instance), certificates: [], marks: true };
+  const own: IngressPlan = { ...rules, challenges: [], rank: rankOf(instance), certificates: [], marks: true };
   const asOwner = { ...instance, extraContext: { ...instance.extraContext, hostOwnership: {} } };
   const named = rules.hosts.map(({ host }) => host).filter((host) => host !== '*');
   const aliases = readAliases(silenced(instance), settings, named);
@@ -39,19 +40,21 @@ export function checkPathsFit(instance: IngressInstance & Metered, settings: Set
   ];
   if (fits(instance, () => mapText(entries))) return;
   if (!fits(instance, () => mapText(entriesAlone(instance, own, hasExpressions)))) fail('spec.rules', REASON, DETAILS);
-  // Only the lines for annotations are too many. Other Ingresses may have those hosts, so a stored one can be served.
+  // Only the lines for annotations or solvers are too many. Other Ingresses may have those, so a stored one can be served.
   const deny = { field: 'spec.rules', reason: REASON, ...DETAILS, ownChangesOnly: true };
   instance.event('Warning', 'LimitExceeded', `${objectKey(instance)}: ${REASON}; ${DETAILS.fix}`, { deny });
 }
 
 function entriesAlone(instance: IngressInstance, plan: IngressPlan, hasExpressions: boolean): PathEntry[] {
-  const { rank, hosts, aliases = [] } = plan;
-  const routesOf = new Map(hosts.map(({ host, routes }) => [host, routes]));
+  const { rank, hosts, challenges = [], aliases = [] } = plan;
+  const named = new Set(hosts.map(({ host }) => host));
+  const withMarker = [...hosts, ...challenges].filter(({ routes }) => hasExpressions || routes.some(hasExactEntry));
+  const marked = new Set(withMarker.map(({ host }) => host));
   const aliasOf = new Map(aliases.map((alias) => [alias.name, { ...alias, rank }]));
   const alone = assumingWinners(instance, (cell, key) => {
     if (cell === 'alias') return aliasOf.get(key);
-    if (cell === 'host') return routesOf.has(key) ? rank : undefined;
-    if (cell === 'marker') return hasExpressions || routesOf.get(key)?.some(hasExactEntry) ? rank : undefined;
+    if (cell === 'host') return named.has(key) ? rank : undefined;
+    if (cell === 'marker') return marked.has(key) ? rank : undefined;
     return cell === 'route' ? rank : undefined;
   });
   return ownEntries(alone, plan);
