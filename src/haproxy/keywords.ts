@@ -55,11 +55,11 @@ const KEYWORDS = {
     localGlobal: `node server-state-base server-state-file tune.bufsize.small tune.h2.initial-window-size
       tune.h2.be.max-concurrent-streams tune.h2.max-concurrent-streams tune.notsent-lowat.client tune.rcvbuf.server
       tune.stick-counters`,
-    playground: `.elif .else .endif .if accepted_payload_size acl balance bind capture cpu-map daemon declare
+    playground: `.alert .elif .else .endif .if accepted_payload_size acl balance bind capture cpu-map daemon declare
       default-server default_backend error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
       force-persist group guid h1-case-adjust hold http-after-response http-check http-error http-request http-response
       httpclient.ssl.verify id ignore-persist log log-format log-format-sd master-worker max-age max-object-size
-      maxsslconn maxsslrate monitor nameserver option parse-resolv-conf peer process-vary rate-limit redirect
+      maxsslconn maxsslrate monitor nameserver option parse-resolv-conf peer process-vary quic-initial rate-limit redirect
       resolve_retries server server-template source ssl-server-verify stats stick stick-table table tcp-check
       tcp-request tcp-response total-max-size unique-id-format unique-id-header use-server use_backend user`,
   },

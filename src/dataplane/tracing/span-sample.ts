@@ -48,7 +48,7 @@ export function describeSpan(sample: SpanSample, names: BackendNames): SpanDescr
       'http.response.status_code': status,
       'http.route': httpRouteOf(sample, kind, names),
       'error.type': errorType,
-      'network.protocol.version': sample.version.replace('2.0', '2') || undefined,
+      'network.protocol.version': sample.version.replace(/^([23])\.0$/, '$1') || undefined,
       'server.address': fromHex(sample.host),
       'server.port': portOf(sample),
       'url.scheme': sample.scheme,

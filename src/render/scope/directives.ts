@@ -35,7 +35,9 @@ const DIRECTIVES = table(keywordsOf('directive', 'local'), {
   'error-log-format log-format log-format-sd unique-id-format': readRule,
   'force-persist ignore-persist monitor redirect unique-id-header use-server': readRule,
   guid: ([, guid], into) => into.define(`guid ${guid}`),
-  'http-after-response http-request http-response': rule((words, into) => readAction(words.slice(1), into)),
+  'http-after-response http-request http-response quic-initial': rule((words, into) =>
+    readAction(words.slice(1), into),
+  ),
   'http-check': rule(readHttpCheck),
   'http-error': rule(readReply),
   id: readId,
