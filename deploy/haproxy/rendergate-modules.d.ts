@@ -79,6 +79,7 @@ declare module 'rendergate' {
     table: string;
     isSingleLabel?: boolean | undefined;
     isStream?: boolean | undefined;
+    hasHttp3?: boolean | undefined;
     aliasOf?: string | undefined;
     scheme?: 'http' | 'https' | undefined;
     port?: number | undefined;

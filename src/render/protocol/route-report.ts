@@ -58,6 +58,7 @@ export interface ReportedRoute extends Diagnosis {
   readonly backends: readonly { readonly service: string; readonly weight: number; readonly servers: Servers }[];
   /** The certificate's Secret as "namespace/name", or "passthrough". */
   readonly tls?: string | undefined;
+  readonly http3?: true | undefined;
   readonly access: readonly (Pick<AccessRule, 'type'> & { readonly values?: readonly Withheld[] | undefined })[];
   /** Redirects, rewrites and canaries, in words. */
   readonly actions: readonly string[];

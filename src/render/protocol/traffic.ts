@@ -76,6 +76,8 @@ export interface Answer {
   readonly match: Match;
   /** "namespace/name" of the Secret. Absent if the requests cannot use TLS. */
   readonly certificate?: string | undefined;
+  /** The requests can use HTTP/3. */
+  readonly http3?: true | undefined;
   readonly access: readonly AccessRule[];
   /** In the order in which they apply. The first redirect ends the request. */
   readonly actions: readonly Action[];

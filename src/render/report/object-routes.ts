@@ -42,7 +42,7 @@ export function isForeign(secrets: string | undefined, namespace: string): boole
 
 function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string | undefined): ReportedRoute {
   const { entryPoint, answer, isPassthrough, forwards } = route;
-  const { rule, match, canary, certificate } = answer;
+  const { rule, match, canary, certificate, http3 } = answer;
   const isHidden = visible !== undefined && isForeign(certificate, visible);
   return {
     ...{ rule, entryPoint, match },
@@ -50,6 +50,7 @@ function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string 
       service === undefined ? [] : { service, weight, servers: facts.servers.of(name).main ?? {} },
     ),
     tls: isPassthrough ? 'passthrough' : isHidden ? OTHER_NAMESPACE : certificate,
+    ...(http3 && { http3 }),
     access: answer.access.map(({ type, values }) => ({ type, values })),
     actions: [
       ...answer.actions.map(({ description }) => description),

@@ -55,11 +55,13 @@ export function answerOf(
   };
   const access = [...(listener?.record.access ?? []), ...rules<AccessRule>((backend) => backend.access)];
   for (const rule of record.access ?? []) if (!access.some(({ type }) => type === rule.type)) access.push(rule);
+  const certificate = router.certificate(requests.entryPoint, requests.host);
   return {
     object: objectOf(kinds, route),
     rule: record.field,
     match: matchOf(record),
-    certificate: router.certificate(requests.entryPoint, requests.host),
+    certificate,
+    ...(certificate !== undefined && listener?.record.hasHttp3 === true && { http3: true }),
     access,
     actions: rules<Action>(({ actions = [] }) =>
       actions.flatMap(({ skipsDefaultRoute, ...action }) =>

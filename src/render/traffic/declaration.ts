@@ -13,6 +13,8 @@ export interface ListenerRecord {
   readonly isSingleLabel?: boolean;
   /** It forwards whole connections, so it needs no certificate, and closes those without a route. */
   readonly isStream?: boolean;
+  /** The hosts that have a certificate are served over HTTP/3 too. */
+  readonly hasHttp3?: boolean;
   /** Routes see this host instead of the request's. */
   readonly aliasOf?: string;
   readonly scheme?: Scheme;
@@ -177,6 +179,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   listener: {
     ...{ entryPoint: key, host: key, table: key, 'isSingleLabel?': flag, 'aliasOf?': key, 'scheme?': scheme },
     ...{ 'port?': number, 'rank?': key, 'field?': text, 'access?': access, 'failure?': failure, 'isStream?': flag },
+    'hasHttp3?': flag,
   },
   certificate: { entryPoint: key, host: key, secret: key, 'rank?': key },
   route: {

@@ -48,7 +48,8 @@ function phrasesOf({
   const unrouted = (listener ?? former)?.record.isStream === true ? 'now closed' : 'now 404';
   if (is === undefined) return [types.includes('tls-removed') ? 'now only without TLS' : unrouted];
   if (was === undefined || route === undefined) {
-    const extras = [...(is.certificate === undefined ? [] : ['TLS']), ...is.access.map(ruleTitle)];
+    const protocols = [...(is.certificate === undefined ? [] : ['TLS']), ...(is.http3 ? ['HTTP/3'] : [])];
+    const extras = [...protocols, ...is.access.map(ruleTitle)];
     return [[destinationOf(is), ...extras].join(', '), ...lostRules.map((rule) => `${ruleTitle(rule)} removed`)];
   }
   if (is.backends.length === 0) return [`now ${destinationOf(is)}`];

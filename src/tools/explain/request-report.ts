@@ -49,6 +49,7 @@ function rowsOf({ listener, certificate, answer, nearest, ...rest }: ExplainedEn
   return [
     ...row('listener', listener && fieldOf(listener.object, listener.field)),
     ...row('certificate', certificate && `Secret ${certificate}`),
+    ...row('HTTP/3', certificate && answer?.http3 && 'offered on the same port over UDP'),
     ...row('rule', answer && fieldOf(answer.object, answer.rule)),
     ...row('match', answer && matchText(answer.match)),
     ...(answer?.access ?? []).flatMap((rule) => row('access', accessText(rule, unevaluated.includes(rule)))),

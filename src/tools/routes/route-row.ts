@@ -10,7 +10,8 @@ export interface RouteBackend {
   readonly endpoints: readonly string[] | undefined;
 }
 
-export interface RouteRow extends Diagnosis, Pick<ReportedRoute, 'rule' | 'entryPoint' | 'match' | 'tls' | 'actions'> {
+export interface RouteRow
+  extends Diagnosis, Pick<ReportedRoute, 'rule' | 'entryPoint' | 'match' | 'tls' | 'http3' | 'actions'> {
   readonly object: Pick<NamedObject, 'kind' | 'namespace' | 'name'>;
   readonly backends: readonly RouteBackend[];
   /** `values` is absent if the user may not read them. */

@@ -44,7 +44,7 @@ const COLUMNS: readonly Column[] = [
   ['OBJECT', ({ object }) => `${object.kind.toLowerCase()}/${object.name}`],
   ['SERVICE', servicesText],
   ['READY', endpointsText],
-  ['TLS', ({ tls = '' }) => tls],
+  ['TLS', ({ tls = '', http3 }) => (http3 ? `${tls},h3` : tls)],
   ['ACCESS', accessText],
 ];
 const WIDE: readonly Column[] = [
