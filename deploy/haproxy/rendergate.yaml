@@ -396,6 +396,8 @@ spec:
     backend-forwarded-for: { templateFile: features/headers/backend-forwarded-for.eta }
     frontend-reserved-hosts: { templateFile: features/host-ownership/frontend-reserved-hosts.eta }
     backend-http2: { templateFile: features/http2/backend-http2.eta }
+    frontend-http3: { templateFile: features/http3/frontend-http3.eta }
+    global-http3: { templateFile: features/http3/global-http3.eta }
     backend-https: { templateFile: features/https/backend-https.eta }
     backend-jwt: { templateFile: features/jwt/backend-jwt.eta }
     jwt-providers: { templateFile: features/jwt/jwt-providers.eta }
@@ -525,6 +527,7 @@ spec:
       kind: map
       templateFile: ingress/paths/paths-map.eta
       consumes: [routing]
+      optionalConsumes: [passthrough]
       effects: [recordEvent, declareTraffic]
     regex:
       sources: [ingresses]
@@ -860,6 +863,7 @@ spec:
     external-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/external-auth/check.lua }
     external-name.lua: { kind: text, onlyIfReferenced: true, templateFile: backend/external-name.lua }
     jwt.lua: { kind: text, onlyIfReferenced: true, templateFile: features/jwt/jwt.lua }
+    http3-linger.lua: { kind: text, onlyIfReferenced: true, templateFile: features/http3/http3-linger.lua }
     mirror.lua: { kind: text, onlyIfReferenced: true, templateFile: features/mirror/mirror.lua }
     basic-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/basic-auth/basic-auth.lua }
     client-hello.lua: { kind: text, onlyIfReferenced: true, templateFile: features/passthrough/client-hello.lua }
@@ -951,6 +955,7 @@ spec:
     responseHeaders: {}
     hsts: { enabled: false } # also maxAge, includeSubDomains and preload
     tlsProfile: {} # { name: intermediate }; also minVersion, maxVersion, ciphers and cipherSuites
+    http3: { enabled: false } # also maxAge. The chart's value http3.enabled sets it, and opens the UDP port.
     compression: { enabled: false } # also types
     errorPages: {} # { "404": { body: <h1>Not found</h1>, contentType: text/html } }
     # /healthz for probes, /readyz for load balancers, /metrics for Prometheus, and with `page: true` /status. The last two name every backend.

@@ -95,6 +95,7 @@ export interface TrafficSettings {
   tlsProfile?: { name?: string; minVersion?: string; maxVersion?: string; ciphers?: string[]; cipherSuites?: string[] };
   compression?: { enabled?: boolean; types?: string[] };
   errorPages?: Record<string, { body?: string; contentType?: string } | null>;
+  http3?: { enabled?: boolean; maxAge?: number };
   proxyProtocol?: { enabled?: boolean; networks?: string[] };
 }
 export interface HeaderSettings {

@@ -15,6 +15,7 @@ import { FORWARDED_FOR, REQUEST_HEADERS, RESPONSE_HEADERS, SAVED_VALUES, VERIFIE
 import { HOST_ALIASES } from './host-aliases/feature.js';
 import { HOST_OWNERSHIP } from './host-ownership/feature.js';
 import { HTTP2 } from './http2/feature.js';
+import { HTTP3 } from './http3/feature.js';
 import { HTTPS } from './https/feature.js';
 import { JWT } from './jwt/feature.js';
 import { MIRROR } from './mirror/feature.js';
@@ -38,6 +39,7 @@ const TABLE = [
   HOST_OWNERSHIP,
   HOST_ALIASES,
   PASSTHROUGH,
+  HTTP3,
   // The request as it arrived.
   PROXY_HEADERS,
   SAVED_VALUES,

@@ -2,6 +2,7 @@ import { winnerOf } from '../common/cells.js';
 import { isName } from '../common/fields.js';
 import { objectKey, warn } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
+import { servesHttp3 } from '../features/http3/settings.js';
 import { assignedAddresses, grantAddresses } from './service/addresses.js';
 import { shareClientIdentity } from './tls/client-certificate.js';
 import { reportListeners } from './listeners/warnings.js';
@@ -62,7 +63,13 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
   const metadata = { ...spec.metadata, labels: { ...spec.metadata.labels, ...(merged.hasSets && SETS_LABEL) } };
   // An existing Service stays, because deleting it would release its address.
   if (gatewaySettings(extraContext).hasServices && sockets.length > 0 && (isServed || serviceOf(instance))) {
-    const ports = sockets.map(({ port, podPort }) => ({ port, podPort }));
+    const hasUdp = (name: string): boolean =>
+      servesHttp3(extraContext) && all.some(({ socket, protocol }) => socket === name && protocol === 'HTTPS');
+    const ports = sockets.map(({ name, port, podPort }) => ({
+      port,
+      podPort,
+      ...(hasUdp(name) && { hasUdp: true as const }),
+    }));
     publishService(instance, { ...metadata, ports, addresses: granted });
   } else {
     keepService(instance, spec.metadata);

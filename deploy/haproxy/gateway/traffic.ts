@@ -2,6 +2,7 @@
 import type { TrafficFailure, TrafficListener } from 'rendergate';
 import type { Instance } from '../common/instance.js';
 import { causeAndFix, declareFault, gatewayEntryPoint } from '../common/traffic.js';
+import { servesHttp3 } from '../features/http3/settings.js';
 import { keptHostsOf } from './hosts/kept-hosts.js';
 import { isValid } from './listeners/listeners.js';
 import { isStream, usesTls } from './listeners/protocols.js';
@@ -47,6 +48,7 @@ export function declareListeners(
       },
       scheme: protocol === 'TCP' ? undefined : (scheme ?? (usesTls(listener) ? 'https' : 'http')),
       isStream: isStream(listener) || undefined,
+      hasHttp3: (protocol === 'HTTPS' && servesHttp3(instance.extraContext)) || undefined,
       rank: `${failure ? 1 : 0} ${String(index).padStart(2, '0')}`,
       access: verifiesClients && protocol === 'HTTPS' ? [{ type: 'client certificate' }] : undefined,
     };

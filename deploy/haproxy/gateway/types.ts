@@ -138,7 +138,8 @@ export interface BoundSocket {
 /** The Service that gives a Gateway its address. */
 export interface GatewayService extends ServiceMetadata {
   name: string;
-  ports: { port: number; podPort: number | string }[];
+  /** With `hasUdp`, the port is forwarded for HTTP/3 too. */
+  ports: { port: number; podPort: number | string; hasUdp?: true }[];
   addresses: string[];
   isClusterOnly: boolean;
 }

@@ -56,6 +56,8 @@ declare module '../common/cells.js' {
     passthrough: {
       /** The hosts of an Ingress whose TLS is passed through, by "namespace/name". */
       'passthrough-hosts': PassthroughHost[];
+      /** By host. */
+      'passthrough-host': true;
     };
   }
 }

@@ -6,6 +6,7 @@ import { INGRESS_ENTRY_POINT as entryPoint } from '../common/traffic.js';
 import { isChallengePath, parsePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
+import { servesHttp3 } from '../features/http3/settings.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
 import { servedAliases } from './hosts/aliases.js';
 import { matchOf } from './paths/path-types.js';
@@ -24,11 +25,13 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
   const instance = enforcesOwnership(given.extraContext) ? { ...given, traffic: { ...given.traffic, route } } : given;
   const { traffic, shared } = instance;
   const { rank } = plan;
+  const hasHttp3 = (host: string): true | undefined =>
+    (servesHttp3(given.extraContext) && !shared.select('passthrough', 'passthrough-host', host)) || undefined;
   const rules = [...plan.hosts, ...(plan.challenges ?? []).filter(({ host }) => host === '*')];
   for (const host of new Set([...rules.map((one) => one.host), ...defaultHosts(plan)]))
-    traffic.listener({ entryPoint, host, table: host, isSingleLabel: true, rank });
+    traffic.listener({ entryPoint, host, table: host, isSingleLabel: true, rank, hasHttp3: hasHttp3(host) });
   for (const { name, host, redirect } of servedAliases(instance, plan)) {
-    const listener = { entryPoint, host: name, isSingleLabel: true, rank };
+    const listener = { entryPoint, host: name, isSingleLabel: true, rank, hasHttp3: hasHttp3(name) };
     traffic.listener(redirect ? { ...listener, table: name } : { ...listener, table: host, aliasOf: host });
     if (redirect) traffic.route(defaultRoute(name, `redirect:${name}`, 'metadata.annotations'));
   }

@@ -10,7 +10,7 @@ type PortName = 'http' | 'https' | 'status';
 /** A condition takes two words for each port, and HAProxy reads at most 64 words in a line. */
 const MAX_COMPARED_PORTS = 30;
 
-function addressesOf(extraContext: ExtraContext): Record<PortName, string[]> {
+export function addressesOf(extraContext: ExtraContext): Record<PortName, string[]> {
   const { bind, status } = proxySettings(extraContext);
   return { http: bind.http, https: bind.https, status: [status.bind] };
 }
@@ -30,10 +30,7 @@ export function hostOf(address: string | undefined): string | undefined {
   return /^([\w*.:@[\]-]*):\d+$/.exec(address ?? '')?.[1];
 }
 
-/**
- * The whole bind lines of one of the Pod's named ports. A changed setting reaches all Pods at once, but Services and
- * probes use the port that each Pod declares. So a Pod also listens on that one, which the install puts in a variable.
- */
+/** The whole bind lines of one of the Pod's named ports. */
 export function portBinds(
   extraContext: ExtraContext,
   name: PortName,
@@ -51,10 +48,26 @@ export function portBinds(
       ? sharedBindLines(extraContext, name, address, ipFamily, optionsOf(address))
       : bindLines(address, ipFamily, optionsOf(address));
   const binds = wholeLines(lines(addresses.map(linesOf)));
-  const [host, ports] = [hostOf(addresses[0]), [...boundPorts(extraContext)]];
-  if (host === undefined || ports.length > MAX_COMPARED_PORTS) return binds;
+  const declared = declaredPortBinds(extraContext, name, (host, port) =>
+    bindLines(host, ipFamily, optionsOf(host), port),
+  );
+  return text`${binds}${declared}`;
+}
+
+/**
+ * A changed setting reaches all Pods at once, but Services and probes use the port that each Pod declares. So a Pod also
+ * listens on that one, which the install puts in a variable.
+ * @param linesOf Gets an address that ends with ":".
+ */
+export function declaredPortBinds(
+  extraContext: ExtraContext,
+  name: PortName,
+  linesOf: (address: string, port: SafeText) => SafeText,
+): SafeText {
+  const [host, ports] = [hostOf(addressesOf(extraContext)[name][0]), [...boundPorts(extraContext)]];
+  if (host === undefined || ports.length > MAX_COMPARED_PORTS) return text``;
   const variable = `RENDERGATE_${name.toUpperCase()}_PORT`;
   const isOther = ports.map((port) => ` && !streq("$${variable}",${port})`).join('');
-  const declared = bindLines(`${host}:`, ipFamily, optionsOf(host), text([`"\${${variable}}"`]));
-  return text`${binds}${text([`.if defined(${variable})${isOther}`])}\n${declared}\n.endif\n`;
+  const declared = wholeLines(linesOf(`${host}:`, text([`"\${${variable}}"`])));
+  return text`${text([`.if defined(${variable})${isOther}`])}\n${declared}.endif\n`;
 }

@@ -4,6 +4,7 @@ import { isPort, listOf, quote } from '../../common/fields.js';
 import { objectKey } from '../../common/instance.js';
 import { bitsOf } from '../../common/ip-address.js';
 import type { Service } from '../../common/kubernetes.js';
+import { servesHttp3 } from '../../features/http3/settings.js';
 import { requestedByAnnotation } from './address-annotations.js';
 import { isClusterOnly } from './routability.js';
 import { gatewaySettings } from '../settings.js';
@@ -32,7 +33,10 @@ export function keepService(instance: GatewayInstance, metadata: ServiceMetadata
   if (!service || !gatewaySettings(instance.extraContext).hasServices) return;
   const numbers = unique(listOf(service.spec?.ports).map((one) => one?.port)).filter(isPort);
   if (numbers.length === 0) return;
-  const ports = numbers.map((port) => ({ port, podPort: NO_POD_PORT }));
+  const hasUdp = (port: number): boolean =>
+    servesHttp3(instance.extraContext) &&
+    listOf(service.spec?.ports).some((one) => one?.port === port && one.protocol === 'UDP');
+  const ports = numbers.map((port) => ({ port, podPort: NO_POD_PORT, ...(hasUdp(port) && { hasUdp: true as const }) }));
   const annotated = requestedByAnnotation(instance).map(({ value }) => value);
   const addresses = [
     ...requestedAddresses(service),

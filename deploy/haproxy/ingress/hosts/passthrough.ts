@@ -45,7 +45,10 @@ export function publishPassthrough(instance: IngressInstance): void {
       ? [{ host, backend: { ...ref, name: `tls:${ref.name}` } }]
       : [];
   });
-  for (const { host, backend } of hosts) declarePassthroughHost(instance.traffic, host, backend.name, field);
+  for (const { host, backend } of hosts) {
+    declarePassthroughHost(instance.traffic, host, backend.name, field);
+    instance.shared.publish('passthrough-host', host, true);
+  }
   if (hosts.length > 0) instance.shared.publish('passthrough-hosts', objectKey(instance), hosts);
 }
 
