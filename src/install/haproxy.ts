@@ -112,7 +112,7 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
       {
         ...follower(options, ['--reload-socket', SOCKET, ...reporting, ...interval]),
         command: ['sh', '-c', chartFile('files/restart-follower.sh'), 'restart-follower', READY_FILE, ...PROGRAM],
-        ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }],
+        ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }, ...http3Ports(config, options)],
         env: [resourceVariable('HAPROXY_MEMORY', 'limits.memory'), ...followerEnv],
         // The follower runs as long as HAProxy, so that endpoints stay current while connections drain.
         lifecycle: { preStop: { sleep: { seconds: options.values.haproxy.drainSeconds } } },
@@ -166,6 +166,17 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
       ...values.haproxy.extraVolumeMounts,
     ],
   };
+}
+
+/**
+ * HAProxy's UDP port, for the follower's container. A client-side apply merges the ports of one container by their number,
+ * so removing this one from HAProxy's would remove the TCP port too.
+ */
+function http3Ports(config: RenderConfig, { values }: InstallOptions): object[] {
+  if (!values.http3.enabled) return [];
+  const containerPort = listening(config).https;
+  const hostPort = hostPortOf('https', containerPort, values);
+  return [withoutEmpty({ name: 'http3', containerPort, hostPort, protocol: 'UDP' })];
 }
 
 function follower({ namespace, image, values }: InstallOptions, more: readonly string[]): object {

@@ -15,6 +15,9 @@ export const REFUSALS = {
   hostPortWithHostNetwork: (name, hostPort, containerPort) =>
     `haproxy.hostPort.ports.${name} is ${hostPort}, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on ` +
     `${containerPort}; turn one of them off, or set extraContext.bind.${name} (see docs/guides/bare-metal.md)`,
+  udpPortNeedsPatch: (name, namespace, patch) =>
+    `http3.enabled needs a UDP port in Service ${name}, which Helm cannot add without server-side apply; run this ` +
+    `and upgrade again: kubectl patch service ${name} -n ${namespace} --type=json -p '${patch}'`,
   shortGracePeriod: (component, grace, drain) =>
     `${component}.terminationGracePeriodSeconds (${grace}) must be above ${component}.drainSeconds (${drain}), ` +
     'or Pods are killed with open requests; raise it, or lower drainSeconds',

@@ -38,6 +38,7 @@ export function serviceContext(values: Values): object {
   return {
     ...((setsFamilies || watchNamespaces.length > 0) && { ipFamiliesFrom }),
     ...withoutEmpty({ tcpServices: Object.fromEntries(tcpPorts(values).map((one) => [one.podPort, one.target])) }),
+    ...(values.http3.enabled && { http3: { enabled: true } }),
     gateway: { service: withoutEmpty({ ...shared, selector: selectorOf('haproxy') }) },
   };
 }
@@ -47,8 +48,13 @@ function service(name: string, settings: ServiceValues, { namespace, values }: I
   const { type, labels, annotations, externalTrafficPolicy, ipFamilyPolicy, ipFamilies, nodePorts } = settings;
   const { loadBalancerClass, loadBalancerIP, loadBalancerSourceRanges } = settings;
   const isExternal = type !== 'ClusterIP';
-  const portOf = (name: string, port: number, targetPort: string | number, nodePort: number | undefined): object =>
-    withoutEmpty({ name, port, targetPort, protocol: 'TCP', nodePort: isExternal ? nodePort : undefined });
+  const portOf = (
+    name: string,
+    port: number,
+    targetPort: string | number,
+    nodePort: number | undefined,
+    protocol = 'TCP',
+  ): object => withoutEmpty({ name, port, targetPort, protocol, nodePort: isExternal ? nodePort : undefined });
   return {
     apiVersion: 'v1',
     kind: 'Service',
@@ -62,6 +68,8 @@ function service(name: string, settings: ServiceValues, { namespace, values }: I
       ports: [
         portOf('http', SERVICE_PORTS.http, 'http', nodePorts.http),
         portOf('https', SERVICE_PORTS.https, 'https', nodePorts.https),
+        // Clients are told to use the number of the TCP port.
+        ...(values.http3.enabled ? [portOf('http3', SERVICE_PORTS.https, 'http3', nodePorts.https, 'UDP')] : []),
         // With a number as its target, a new port needs no new Pods.
         ...tcpPorts(values).map(({ port, podPort }) => portOf(`${port}-tcp`, port, podPort, nodePorts.tcp?.[port])),
       ],

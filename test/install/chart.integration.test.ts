@@ -69,6 +69,7 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['edge', ['watch-namespaces']],
     ['edge', ['autoscaled']],
     ['edge', ['daemon-set']],
+    ['edge', ['services', 'http3']],
     ['edge', ['invented-kinds']],
     ['kube-system', ['production', 'operators', 'reduced']],
   ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {

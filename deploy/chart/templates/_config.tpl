@@ -13,6 +13,7 @@
 {{- $tcp := dict }}
 {{- range include "rendergate.tcpPorts" . | fromJsonArray }}{{ $_ := set $tcp .podPort .target }}{{ end }}
 {{- with $tcp }}{{ $_ := set $context "tcpServices" . }}{{ end }}
+{{- if .Values.http3.enabled }}{{ $_ := set $context "http3" (dict "enabled" true) }}{{ end }}
 {{- if .Values.ingressClass.compatibility }}
   {{- $_ := set $context "defaultCertificate" (printf "%s/rendergate-default-tls" .Release.Namespace) }}
 {{- end }}

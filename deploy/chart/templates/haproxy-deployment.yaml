@@ -101,6 +101,15 @@ spec:
             - /app/dist/bin/rendergate.js
           ports:
             - { name: follow, containerPort: {{ .Install.ports.health }}, protocol: TCP }
+            {{- if .Values.http3.enabled }}
+            # HAProxy's. A client-side apply would merge it with the TCP port if they were in one container.
+            - name: http3
+              containerPort: {{ $ports.https }}
+              {{- with and .Values.haproxy.hostPort.enabled (int .Values.haproxy.hostPort.ports.https) }}
+              hostPort: {{ . }}
+              {{- end }}
+              protocol: UDP
+            {{- end }}
           env:
             - name: HAPROXY_MEMORY
               valueFrom:

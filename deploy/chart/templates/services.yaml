@@ -17,12 +17,15 @@ spec:
   {{- $_ := set $services "rendergate-haproxy-internal" $internal }}
 {{- end }}
 {{- range $serviceName, $service := $services }}
+{{- $listsUdp := include "rendergate.listsUdpPort" (list $ $serviceName $service) }}
+{{- $annotations := deepCopy $service.annotations }}
+{{- if and $listsUdp (include "rendergate.hasCluster" $) }}{{ $_ := set $annotations "rendergate.dev/lists-udp-port" "true" }}{{ end }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
   {{- include "rendergate.metadata" (dict "root" $ "name" $serviceName "component" "haproxy" "labels" $service.labels) | nindent 2 }}
-  {{- with $service.annotations }}
+  {{- with $annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -60,6 +63,9 @@ spec:
       {{- with and (ne $service.type "ClusterIP") (dig "nodePorts" $name 0 $service) }}
       nodePort: {{ . }}
       {{- end }}
+    {{- end }}
+    {{- if $listsUdp }}
+    - {{ include "rendergate.udpPort" (list $ $service) }}
     {{- end }}
     {{- range include "rendergate.tcpPorts" $ | fromJsonArray }}
     - name: {{ .port }}-tcp
