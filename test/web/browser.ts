@@ -15,7 +15,7 @@ export interface Playground {
   close(): Promise<void>;
 }
 
-const OFFLINE = [
+export const OFFLINE = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-quic',
