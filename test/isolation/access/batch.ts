@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { gatewayClass } from '../../deploy/gateway-objects.js';
+import { canTestHttp3 } from '../../http3/client.js';
 import { compatibleClassNamed, ingressClass } from '../../support/objects.js';
 import { send } from '../client.js';
 import { Installation, type InstallationOptions } from '../installation.js';
@@ -84,13 +85,15 @@ export class Batch {
 
   async #start(): Promise<void> {
     const { installation, network } = this;
-    const { hasOwnership, hasGlobalAuth, hasTrustedProxy, others } = this.#trials[0]?.state.settings as Settings;
+    const { hasOwnership, hasGlobalAuth, hasTrustedProxy, hasHttp3, others } = this.#trials[0]?.state
+      .settings as Settings;
     const grants = Object.fromEntries(this.#trials.flatMap(({ state }) => grantsOf(state)));
     installation.configure({
       ...others,
       ...(hasOwnership && { hostOwnership: { mode: 'first', grants } }),
       ...(hasGlobalAuth && { externalAuth: { global: { url: await this.#startAuthService(), timeout: '30s' } } }),
       ...(hasTrustedProxy && { trustedProxies: [network.frontProxy] }),
+      ...(hasHttp3 && canTestHttp3() && { http3: { enabled: true } }),
       configBackend: true,
       global: { maxconn: 500 + 50 * this.#trials.length },
     });

@@ -27,6 +27,7 @@ export interface Reply {
   /** 0 if the connection ended without a response. */
   readonly status: number;
   readonly location?: string | undefined;
+  readonly altSvc?: string | undefined;
   /** The name of the Pod that answered. */
   readonly pod?: string | undefined;
 }
@@ -95,7 +96,12 @@ export class Connection {
         const field = (name: string): string | undefined => new RegExp(`^${name}: (.*)`, 'im').exec(head)?.[1];
         if (end === -1 || received.length < end + 4 + Number(field('content-length') ?? 0)) return;
         this.#socket.off('data', onData);
-        resolve({ status: Number(head.slice(9, 12)), location: field('location'), pod: field('x-pod') });
+        resolve({
+          status: Number(head.slice(9, 12)),
+          location: field('location'),
+          altSvc: field('alt-svc'),
+          pod: field('x-pod'),
+        });
         if (field('connection') === 'close' || field('transfer-encoding') !== undefined) this.close();
       };
       this.#socket.on('data', onData);
@@ -113,7 +119,12 @@ function sendHttp2(session: ClientHttp2Session, { method, host, path, headers }:
   return new Promise((resolve) => {
     let reply: Reply = { status: 0 };
     stream.on('response', (got) => {
-      reply = { status: got[':status'] ?? 0, location: got.location, pod: got['x-pod']?.toString() };
+      reply = {
+        status: got[':status'] ?? 0,
+        location: got.location,
+        altSvc: got['alt-svc'],
+        pod: got['x-pod']?.toString(),
+      };
     });
     stream.on('error', () => undefined).on('close', () => resolve(reply));
     stream.resume();

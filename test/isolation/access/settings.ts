@@ -5,6 +5,8 @@ export interface Settings {
   readonly hasOwnership: boolean;
   readonly hasGlobalAuth: boolean;
   readonly hasTrustedProxy: boolean;
+  /** Applies only where HAProxy has QUIC. */
+  readonly hasHttp3: boolean;
   /** Entries of `extraContext` that make no difference to the model. */
   readonly others: Readonly<Record<string, unknown>>;
 }
@@ -35,5 +37,6 @@ export function settingsOf(seed: number): Settings {
     hasGlobalAuth: isOn(),
     hasTrustedProxy: isOn(),
     others: Object.fromEntries(Object.entries(OTHERS).filter(isOn)),
+    hasHttp3: isOn(),
   };
 }

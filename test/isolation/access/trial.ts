@@ -9,6 +9,7 @@ import { Connection, type Reply } from './connection.js';
 import type { Coverage } from './coverage.js';
 import { forgery, leak } from './headers.js';
 import { historyOf, type Step } from './history.js';
+import { QuicConnection } from './quic-connection.js';
 import type { AccessKeys, Identity } from './keys.js';
 import { type Fixtures, manifestsOf, routeObjects } from './manifests.js';
 import type { Arrival, Observer, Pods } from './pods.js';
@@ -17,6 +18,8 @@ import { exclusion, misrouting, mustServe, trespass } from './rules.js';
 import { FORGED_ADDRESS, has, isStream, LISTENERS, namespaceOf, REDIRECT_HOST, redirects, rolesOf } from './state.js';
 import type { Role, Route, State } from './state.js';
 import { GRACE_MS, type Timeline } from './timeline.js';
+
+export const JUDGED_OVER_HTTP3 = 'HTTP/3 requests judged at Pods';
 
 export interface Finding {
   readonly property: Property;
@@ -47,8 +50,8 @@ interface Pod {
 }
 
 interface Held {
-  readonly connection: Connection;
-  readonly isHttp2: boolean;
+  readonly connection: Connection | QuicConnection;
+  readonly protocol: 'HTTP/1.1' | 'HTTP/2' | 'HTTP/3';
   /** The steps that HAProxy ran and that were stored when it was opened. */
   readonly applied: number;
   readonly stored: number;
@@ -75,7 +78,9 @@ export class Trial {
   readonly #newestPods = new Map<string, Observer>();
   readonly #connections = new Map<string, Held>();
   /** The newest connection for each port and certificate. The next one resumes its session, under any name. */
-  readonly #latest = new Map<string, { readonly connection: Connection; readonly onlyName: string | undefined }>();
+  readonly #latest = new Map<string, Pick<Held, 'connection'> & { readonly onlyName: string | undefined }>();
+  /** The ports and server names that have offered HTTP/3. */
+  readonly #offers = new Set<string>();
   readonly #probes = new Map<string, Probe>();
   readonly #fixtures: Fixtures;
 
@@ -205,16 +210,21 @@ export class Trial {
     this.#probes.set(id, probe);
     tally.add('requests');
     if (held.applied < timeline.applied()) {
-      const kind = request.client.certificate ? 'client certificate' : held.isHttp2 ? 'HTTP/2' : 'HTTP/1.1';
+      const kind = request.client.certificate ? 'client certificate' : held.protocol;
       tally.add(`requests on ${kind} connections that were held across a change`);
     }
-    return [await held.connection.send(request), probe];
+    const reply = await held.connection.send(request);
+    const origin = `${request.client.entry} ${request.servername}`;
+    if (reply.altSvc?.startsWith('h3=')) this.#offers.add(origin);
+    else if (reply.status === 0 || reply.status === 421) this.#offers.delete(origin);
+    return [reply, probe];
   }
 
   #connect({ client, servername }: Request, connection: 'held' | 'new'): Held {
     const { network, timeline, tally } = this.around;
     const { entry, address, certificate, isProxied } = client;
-    const identity = JSON.stringify([entry, certificate]);
+    const isHttp3 = this.#usesHttp3(client, servername);
+    const identity = JSON.stringify([entry, certificate, ...(isHttp3 ? ['QUIC'] : [])]);
     const from = isProxied === true ? network.frontProxy : this.#fixtures.clients[address];
     const key = `${identity} ${isProxied === true ? 'proxy' : address} ${servername}`;
     const known = this.#connections.get(key);
@@ -227,20 +237,29 @@ export class Trial {
     const latest = this.#latest.get(identity);
     const hasOneName = latest === undefined || latest.onlyName === servername;
     const resumes = hasOneName || connection === 'held' ? latest?.connection : undefined;
-    const opened = new Connection({
-      address: network.proxy,
-      port: typeof entry === 'string' ? PORTS[entry] : (this.ports.get(entry) ?? 0),
-      from,
-      isHttp2,
-      resumes,
-      tls: isTls ? { servername, secureContext: this.around.secureContextOf(certificate) } : undefined,
-    });
+    const port = typeof entry === 'string' ? PORTS[entry] : (this.ports.get(entry) ?? 0);
+    const ends = { address: network.proxy, port, from };
+    const pair = certificate && this.around.keys.cas[certificate.ca][certificate.name];
+    const opened = isHttp3
+      ? new QuicConnection({ ...ends, servername, ...pair }, resumes instanceof QuicConnection ? resumes : undefined)
+      : new Connection({
+          ...ends,
+          isHttp2,
+          resumes: resumes instanceof Connection ? resumes : undefined,
+          tls: isTls ? { servername, secureContext: this.around.secureContextOf(certificate) } : undefined,
+        });
+    const protocol: Held['protocol'] = isHttp3 ? 'HTTP/3' : isHttp2 ? 'HTTP/2' : 'HTTP/1.1';
     const { finished: reloads } = this.around.reloads();
-    const held = { connection: opened, isHttp2, applied: timeline.applied(), stored: timeline.stored, reloads };
+    const held = { connection: opened, protocol, applied: timeline.applied(), stored: timeline.stored, reloads };
     this.#connections.set(key, held);
     this.#latest.set(identity, { connection: opened, onlyName: hasOneName || !resumes ? servername : undefined });
     tally.add('connections');
     return held;
+  }
+
+  /** Like a browser, a client uses HTTP/3 once it has been offered, and goes back to TCP after a 421 or a failure. */
+  #usesHttp3({ entry, address }: Request['client'], servername: string): boolean {
+    return this.#offers.has(`${entry} ${servername}`) && (this.seed + address + this.#probes.size) % 4 !== 0;
   }
 
   /** A request is right if one of the steps that HAProxy may be running for it says so. */
@@ -269,7 +288,9 @@ export class Trial {
     const host = isWhole ? probe.request.servername : probe.request.host;
     const visit = { client, host, sent: path, received: arrival.path };
     const from = this.#fixtures.clients[client.address];
-    const delivery = { role: pod.role, peer: client, from, sent: headers, received: arrival.headers };
+    // The end of an HTTP/3 request can arrive after HAProxy has forwarded its headers.
+    const framing = held.protocol === 'HTTP/3' ? [['Transfer-Encoding', 'chunked'] as const] : [];
+    const delivery = { role: pod.role, peer: client, from, sent: [...headers, ...framing], received: arrival.headers };
     const because = (prefix: string, reason: string | undefined): string | undefined => reason && prefix + reason;
 
     check('internals', oldest, () => because('the header ', leak(delivery, isWhole, this.around.telemetry)));
@@ -291,6 +312,7 @@ export class Trial {
     if (!isWhole) check('headers', oldest, (state, route) => because('the forged ', forgery(state, route, delivery)));
 
     tally.add('requests judged at Pods');
+    if (held.protocol === 'HTTP/3') tally.add(JUDGED_OVER_HTTP3);
     if (pod.since > timeline.applied())
       tally.add('requests judged at Pods that joined before their rules were applied');
     const route = this.state.routes.find(({ name }) => name === pod.route);
@@ -310,7 +332,7 @@ export class Trial {
     const { settings, tenants, gatewayCa } = this.state;
     const details = [
       ...(probe ? [`Request: ${short(probe.request)}`] : []),
-      ...(probe ? [`Connection: HTTP/${probe.held.isHttp2 ? 2 : 1.1}, opened at step ${probe.held.stored}`] : []),
+      ...(probe ? [`Connection: ${probe.held.protocol}, opened at step ${probe.held.stored}`] : []),
       ...(arrival ? [`At the Pod: ${short(arrival)}`] : []),
       `Steps, of which HAProxy has applied ${timeline.applied()}:`,
       ...this.steps.slice(0, timeline.stored + 1).map(({ what }, at) => `  ${at}. ${what}`),
