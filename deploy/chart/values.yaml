@@ -267,6 +267,10 @@ service:
 # TCP services (docs/guides/tcp-services.md) by port, such as `{ "5432": db/postgres:5432 }`.
 tcp: {}
 
+http3:
+  # Serves HTTP/3 (docs/guides/http3.md) for Ingresses and HTTPS listeners, and adds its UDP ports to the Services.
+  enabled: false
+
 certManager:
   # cert-manager issues the webhook certificate.
   enabled: false

@@ -15,6 +15,8 @@ const DIRECTIVES = new Set([
 const TUNING = /^(?:tune\.|ssl-default-)/;
 
 const FILE_OPTION = /^(?:-f.*|(?:.+-)?(?:file|crt)|errorfile|crt-list|tls-ticket-keys|namespace|ech)$/;
+/** With a fixed algorithm, the second argument is a path. */
+const PUBLIC_KEY = /\bjwt_verify\([REP]S\d{3},([\w./-]+)\)/g;
 const RELATIVE_PATH = /^[\w+=~-][\w.+=~-]*(?:\/[\w+=~-][\w.+=~-]*)*\/?$/;
 const ADDRESS_OPTION = /^(?:addr|agent-addr|except|socket|socks4|source|usesrc)$/;
 const HAS_ADDRESS_OPTIONS = /^(?:server|server-template|default-server|peer|nameserver|source|option|stats|\w+-check)$/;
@@ -82,7 +84,9 @@ function directiveProblem(keyword: string): string | undefined {
 function fileProblem(words: readonly string[], files: readonly CheckFile[]): string | undefined {
   const paths: string[] = [];
   for (const [index, word] of words.entries()) {
-    if (word === 'lf-file' || /jwt_(?:verify|decrypt)\w*\(/.test(word)) return 'lf-file or JWT keys';
+    const withoutPublicKeys = word.replaceAll(PUBLIC_KEY, '');
+    if (word === 'lf-file' || /jwt_(?:verify|decrypt)\w*\(/.test(withoutPublicKeys)) return 'lf-file or JWT keys';
+    for (const [, path = ''] of word.matchAll(PUBLIC_KEY)) paths.push(path);
     for (const [, path = ''] of word.matchAll(/\bmap\w*\((?=([^,)]*))/g)) paths.push(path);
     // The directive `errorfile` has a status code before the path.
     const path = FILE_OPTION.test(word) ? words[index === 0 && word === 'errorfile' ? 2 : index + 1] : undefined;

@@ -107,6 +107,7 @@ fallbacks:
       loadBalancerSourceRanges: []
       nodePorts: {}
   tcp: {}
+  http3: {}
   certManager:
     issuerRef: {}
   networkPolicy:
@@ -123,6 +124,7 @@ refusals:
   tcpUnwatched: "tcp.%[1]v is in the namespace %[2]v, which is not watched: add it to watchNamespaces"
   settingUnwatched: "extraContext.%[1]v is in the namespace %[2]v, which is not watched: add it to watchNamespaces, or move the object to %[3]v"
   hostPortWithHostNetwork: haproxy.hostPort.ports.%[1]v is %[2]v, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on %[3]v; turn one of them off, or set extraContext.bind.%[1]v (see docs/guides/bare-metal.md)
+  udpPortNeedsPatch: "http3.enabled needs a UDP port in Service %[1]v, which Helm cannot add without server-side apply; run this and upgrade again: kubectl patch service %[1]v -n %[2]v --type=json -p '%[3]v'"
   shortGracePeriod: "%[1]v.terminationGracePeriodSeconds (%[2]v) must be above %[1]v.drainSeconds (%[3]v), or Pods are killed with open requests; raise it, or lower drainSeconds"
   twoBudgets: "%[1]v.podDisruptionBudget has both minAvailable and maxUnavailable; remove one"
   daemonSetBudget: haproxy.podDisruptionBudget of a DaemonSet supports only a number in minAvailable; set that, or remove the limit

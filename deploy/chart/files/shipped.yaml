@@ -653,6 +653,8 @@ spec:
       kind: map
       consumes:
         - routing
+      optionalConsumes:
+        - passthrough
       effects:
         - recordEvent
         - declareTraffic
@@ -1228,6 +1230,9 @@ spec:
     jwt.lua:
       kind: text
       onlyIfReferenced: true
+    http3-linger.lua:
+      kind: text
+      onlyIfReferenced: true
     mirror.lua:
       kind: text
       onlyIfReferenced: true
@@ -1340,6 +1345,8 @@ spec:
     hsts:
       enabled: false
     tlsProfile: {}
+    http3:
+      enabled: false
     compression:
       enabled: false
     errorPages: {}
