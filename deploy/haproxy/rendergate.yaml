@@ -327,6 +327,13 @@ spec:
       labelSelector: hosts.rendergate.dev/delegate
       indexBy: ["$.metadata.name"]
       ignoreFields: ["$.metadata.annotations"]
+    # They name the zone of each node that runs a proxy, so Nodes need not be watched.
+    proxyEndpoints:
+      apiVersion: discovery.k8s.io/v1
+      kind: EndpointSlice
+      resource: endpointslices
+      whenAnySetting: [zoneAwareRouting]
+      ignoreFields: ["$.metadata.annotations", "$.metadata.generation"]
     # For publishService. Every served Ingress reads that Service, so fields that hold no address are ignored.
     services:
       apiVersion: v1
@@ -415,6 +422,8 @@ spec:
     backend-source-ranges: { templateFile: features/source-ranges/backend-source-ranges.eta }
     backend-deadline: { templateFile: features/timeouts/backend-deadline.eta }
     backend-retries: { templateFile: features/timeouts/backend-retries.eta }
+    backend-zone: { templateFile: features/zones/backend-zone.eta }
+    frontend-zones: { templateFile: features/zones/frontend-zones.eta }
     # The parts that every backend can have.
     backend-status: { templateFile: proxy/status.eta }
     backend-grpc-status: { templateFile: proxy/grpc-status.eta }
@@ -540,6 +549,14 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/rewrite-target']
       templateFile: ingress/paths/regex-map.eta
       consumes: [routing]
+    zones:
+      sources: [services]
+      whenAnySetting: [zoneAwareRouting]
+      group: zones
+      kind: map
+      templateFile: features/zones/zone-servers.map.eta
+      consumes: [routing]
+      optionalConsumes: [routes]
     canary:
       sources: [ingresses]
       group: canary
@@ -855,6 +872,7 @@ spec:
     reserved-hosts.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-hosts') %>" }
     reserved-wildcards.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-wildcards') %>" }
     host-delegates.yaml: { kind: resources, whenAnySetting: [hostOwnership], template: "<%~ group('host-delegates') %>" }
+    zones.map: { kind: map, whenAnySetting: [zoneAwareRouting], templateFile: features/zones/zones.map.eta }
     log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics, tracing], templateFile: logs/names.map.eta }
     tracing.json: { kind: text, whenAnySetting: [tracing], templateFile: logs/tracing.json.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/tls/crt-list.txt.eta }
@@ -921,6 +939,8 @@ spec:
     # Where ExternalName Services and hand-made EndpointSlices can lead. requireGrants: into another namespace only with a
     # ReferenceGrant. See docs/reference/backends.md#destinations.
     destinations: {} # { requireGrants: true, deniedNetworks: [10.96.0.0/12], exemptNetworks: [169.254.20.10] }
+    # Each proxy prefers the endpoints that their EndpointSlices hint for its zone. See docs/guides/zones.md.
+    zoneAwareRouting: false
     # Enables the annotation ssl-passthrough. While an Ingress uses it, all other HTTPS connections take one more hop.
     allowSslPassthrough: true
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.

@@ -1916,6 +1916,11 @@ spec:
               value: "8404"
             - name: RENDERGATE_AWAITS_OUTPUT
               value: "1"
+            - name: RENDERGATE_NODE
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: spec.nodeName
             - name: HAPROXY_MEMORY
               valueFrom:
                 resourceFieldRef:

@@ -32,6 +32,7 @@ import {
   STOP_FIRST,
   TOKEN_MOUNT,
   tokenVolume,
+  fieldEnv,
 } from './pod.js';
 import { HAPROXY_PORTS, HEALTH_PORT } from './ports.js';
 import { headlessService, trafficServices } from './services.js';
@@ -144,6 +145,7 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
       // The Pod keeps listening on its declared ports when the settings change. See deploy/haproxy/sockets/ports.ts.
       ...ports.map(([name, port]) => ({ name: `RENDERGATE_${name.toUpperCase()}_PORT`, value: String(port) })),
       { name: 'RENDERGATE_AWAITS_OUTPUT', value: '1' },
+      fieldEnv('RENDERGATE_NODE', 'spec.nodeName'),
       resourceVariable('HAPROXY_MEMORY', 'limits.memory'),
       resourceVariable('HAPROXY_CPU_REQUEST', 'requests.cpu'),
       resourceVariable('HAPROXY_CPU_LIMIT', 'limits.cpu'),

@@ -120,3 +120,7 @@ export function tokenVolume(): object {
   ];
   return { name: 'token', projected: { sources } };
 }
+
+export function fieldEnv(name: string, fieldPath: string): object {
+  return { name, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath } } };
+}

@@ -30,6 +30,7 @@ import {
   STARTUP_PERIOD,
   TOKEN_MOUNT,
   tokenVolume,
+  fieldEnv,
 } from './pod.js';
 import { HEALTH_PORT, HTTPS_PORT } from './ports.js';
 import { viewRoleName } from './route-reports.js';
@@ -149,8 +150,4 @@ function serveArguments({ namespace, fullname, renderConfig, values }: InstallOp
     ...['--propagation', String(values.server.drainSeconds)],
     ...logArguments(values),
   ];
-}
-
-function fieldEnv(name: string, fieldPath: string): object {
-  return { name, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath } } };
 }

@@ -490,6 +490,15 @@ spec:
         - $.metadata.name
       ignoreFields:
         - $.metadata.annotations
+    proxyEndpoints:
+      apiVersion: discovery.k8s.io/v1
+      kind: EndpointSlice
+      resource: endpointslices
+      whenAnySetting:
+        - zoneAwareRouting
+      ignoreFields:
+        - $.metadata.annotations
+        - $.metadata.generation
     services:
       apiVersion: v1
       kind: Service
@@ -670,6 +679,17 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/rewrite-target']
       consumes:
         - routing
+    zones:
+      sources:
+        - services
+      whenAnySetting:
+        - zoneAwareRouting
+      group: zones
+      kind: map
+      consumes:
+        - routing
+      optionalConsumes:
+        - routes
     canary:
       sources:
         - ingresses
@@ -1199,6 +1219,10 @@ spec:
       kind: resources
       whenAnySetting:
         - hostOwnership
+    zones.map:
+      kind: map
+      whenAnySetting:
+        - zoneAwareRouting
     log-names.map:
       kind: map
       whenAnySetting:
@@ -1314,6 +1338,7 @@ spec:
     sharedClientCas: []
     hostOwnership: {}
     destinations: {}
+    zoneAwareRouting: false
     allowSslPassthrough: true
     bind:
       http:

@@ -66,6 +66,9 @@ spec:
             - { name: RENDERGATE_{{ upper $name }}_PORT, value: {{ quote $port }} }
             {{- end }}
             - { name: RENDERGATE_AWAITS_OUTPUT, value: "1" }
+            - name: RENDERGATE_NODE
+              valueFrom:
+                fieldRef: { apiVersion: v1, fieldPath: spec.nodeName }
             - name: HAPROXY_MEMORY
               valueFrom:
                 resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }

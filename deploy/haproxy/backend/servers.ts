@@ -2,7 +2,7 @@ import { type Compatibility, isIp, type SafeText, sha256, text } from 'rendergat
 import { isPort, listOf } from '../common/fields.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
-import type { EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
+import type { Endpoint, EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
 import { judgeDestination } from './destinations.js';
 import type { Server, Target, Upstream } from './model.js';
 
@@ -107,6 +107,21 @@ export function endpointsOf(
 ): Pick<Upstream, 'servers' | 'draining'> {
   const ready = new Set<string>();
   const terminating = new Set<string>();
+  forEachEndpoint(slices, portName, (address, { conditions }) => {
+    if (conditions?.ready !== false) ready.add(address);
+    // A missing `serving` means true, and a missing `terminating` false.
+    else if ((conditions.serving ?? conditions.terminating) === true) terminating.add(address);
+  });
+  const servers = [...(ready.size > 0 ? ready : terminating)].sort().map(serverAt);
+  return ready.size > 0 ? { servers, draining: [...terminating].sort().slice(0, MAX_DRAINING) } : { servers };
+}
+
+/** Visits the endpoints of a Service port that can be servers. */
+export function forEachEndpoint(
+  slices: readonly EndpointSlice[],
+  portName: string,
+  visit: (address: string, endpoint: Endpoint) => void,
+): void {
   for (const slice of slices) {
     // The API server does not check FQDN slices for loopback and link-local addresses.
     if (slice.addressType === 'FQDN') continue;
@@ -114,15 +129,9 @@ export function endpointsOf(
     if (!isPort(port)) continue;
     for (const endpoint of listOf(slice.endpoints)) {
       const ip = endpoint?.addresses?.[0];
-      if (!isServerIp(ip)) continue;
-      const address = addressOf(ip, port);
-      if (endpoint?.conditions?.ready !== false) ready.add(address);
-      // A missing `serving` means true, and a missing `terminating` false.
-      else if ((endpoint.conditions.serving ?? endpoint.conditions.terminating) === true) terminating.add(address);
+      if (endpoint && isServerIp(ip)) visit(addressOf(ip, port), endpoint);
     }
   }
-  const servers = [...(ready.size > 0 ? ready : terminating)].sort().map(serverAt);
-  return ready.size > 0 ? { servers, draining: [...terminating].sort().slice(0, MAX_DRAINING) } : { servers };
 }
 
 /**
@@ -143,7 +152,7 @@ function addressOf(ip: string, port: number): string {
   return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
-function serverAt(address: string): Server {
+export function serverAt(address: string): Server {
   return { name: address.replace(/[[\]]/g, ''), address };
 }
 

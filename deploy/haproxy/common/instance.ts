@@ -50,6 +50,7 @@ export interface ControllerResources {
   services: ResourceAccessor<Service>;
   gatewayServices: ResourceAccessor<Service>;
   gatewayOwner: ResourceAccessor<ConfigMap>;
+  proxyEndpoints: ResourceAccessor<EndpointSlice>;
   hostDelegates: ResourceAccessor<ConfigMap>;
 }
 

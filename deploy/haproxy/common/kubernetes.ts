@@ -52,6 +52,7 @@ export type Service = ObjectWith<{
     clusterIP: string;
     clusterIPs: string[];
     internalTrafficPolicy: string;
+    trafficDistribution: string;
     externalIPs: string[];
     externalName: string;
     ipFamilies: string[];
@@ -63,8 +64,18 @@ export type Service = ObjectWith<{
 export type EndpointSlice = ObjectWith<{
   addressType: string;
   ports: { name: string; port: number }[];
-  endpoints: { addresses: string[]; conditions: { ready: boolean; serving: boolean; terminating: boolean } }[];
+  endpoints: EndpointFields[];
 }>;
+
+interface EndpointFields {
+  addresses: string[];
+  conditions: { ready: boolean; serving: boolean; terminating: boolean };
+  nodeName: string;
+  zone: string;
+  hints: { forZones: { name: string }[] };
+}
+
+export type Endpoint = Unchecked<EndpointFields>;
 
 /** The values are base64. */
 export type Secret = ObjectWith<{ data: Record<string, string> }>;

@@ -43,6 +43,7 @@ export interface ExtraContext extends TrafficSettings {
   realIpProxies?: string[];
   status?: { bind?: string; page?: boolean; metrics?: boolean };
   nbthread?: number | string | null;
+  zoneAwareRouting?: boolean;
   keepRateLimits?: boolean;
   backendProfiles?: boolean;
   canaryBackends?: boolean;

@@ -29,6 +29,7 @@ import { MATCHED_PATH, REWRITES } from './rewrites/feature.js';
 import { SOURCE_RANGES } from './source-ranges/feature.js';
 import { TIMEOUTS } from './timeouts/feature.js';
 import { UPSTREAM } from './upstream/feature.js';
+import { ZONES } from './zones/feature.js';
 
 /**
  * Every feature, in the order in which a backend has their rules. Annotations are validated in this order too.
@@ -81,6 +82,8 @@ const TABLE = [
   ERROR_PAGES,
   // After every change of the host and the path.
   HTTP2,
+  // HAProxy warns about a request rule that follows the choice of a server.
+  ZONES,
 ] as const;
 
 export const FEATURES: readonly Feature[] = TABLE;

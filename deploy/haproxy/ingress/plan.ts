@@ -7,6 +7,7 @@ import { objectKey } from '../common/instance.js';
 import type { Metered } from '../common/metering.js';
 import { cookieIdentity } from '../features/affinity/feature.js';
 import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
+import { publishServices } from '../features/zones/services.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { publishFeatures } from '../policy/from-features.js';
 import { publishCanary } from './canary/canary.js';
@@ -83,6 +84,7 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   if (settings.nginx) plan.nginx = true;
   if (settings.affinity) plan.sessionCookie = cookieIdentity(instance, settings, '').name;
   publishBalancing(instance, settings, plan);
+  publishServices(instance, () => plan.backends.map(({ service }) => ({ name: service })));
   const { users } = checkUsers(instance, settings);
   if (users) {
     plan.users = users;

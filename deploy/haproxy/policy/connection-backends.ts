@@ -3,12 +3,13 @@ import type { Traffic } from 'rendergate';
 import type { Policy, Upstream } from '../backend/model.js';
 import { serviceTitle } from '../backend/service-refs.js';
 import { sourceRules } from '../features/source-ranges/feature.js';
+import { ZONES } from '../features/zones/feature.js';
 import { upstreamActions } from './traffic.js';
 
 /** HAProxy sees no requests, so only the rules for connections apply. */
 export interface PassthroughBackend {
   name: string;
-  policy: Pick<Policy, 'sourceRanges' | 'endpoints'>;
+  policy: Pick<Policy, 'sourceRanges' | 'endpoints' | 'zone'>;
   upstream: Upstream;
 }
 
@@ -20,7 +21,10 @@ const ENTRY_POINT = 'TLS passthrough';
 /** A refused connection gets no HTTP status. */
 export function declareConnectionBackends(traffic: Traffic, backends: PassthroughBackend[]): void {
   for (const { name, policy, upstream } of backends) {
-    const [access, actions] = [sourceRules(policy.sourceRanges), upstreamActions(upstream)];
+    const [access, actions] = [
+      sourceRules(policy.sourceRanges),
+      [...(ZONES.actions(policy) ?? []), ...upstreamActions(upstream)],
+    ];
     traffic.backend({
       name,
       service: serviceTitle(upstream.target),

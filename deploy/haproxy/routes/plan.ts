@@ -7,6 +7,7 @@ import { countThatFit, type Metered } from '../common/metering.js';
 import { attempt, describeProblem, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { claimUserlist } from '../features/basic-auth/userlists.js';
+import { publishServices } from '../features/zones/services.js';
 import { hasAccessFilter } from '../policy/filter-table.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
 import { attachPolicies, sitesWithinCopies } from './backend-tls.js';
@@ -139,6 +140,7 @@ function sitesOf(listeners: Attachment['listeners']): RouteSite[] {
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {
   publishSites(instance, parents, plan, findings);
   publishForwarding(instance, plan);
+  publishServices(instance, () => plan.backends.flatMap(({ service }) => service ?? []));
   if (plan.users) claimUserlist(instance, plan.users, plan.rank);
   instance.shared.publish('plan', routeId(instance), plan);
 }

@@ -3,6 +3,7 @@ import type { Instance } from '../common/instance.js';
 import type { Metered } from '../common/metering.js';
 import { attempt, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
+import { publishServices } from '../features/zones/services.js';
 import { declareRouteFaults } from '../routes/traffic.js';
 import type { Attachment, RouteFindings, RouteInstance, RouteParent } from '../routes/types.js';
 import { checkStreamAccess } from './access.js';
@@ -65,6 +66,7 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Stre
       instance.shared.publish('stream-host', hostKey(id, hostname), rank, { rank, title });
     }
   }
+  publishServices(instance, () => plan.splits.flatMap(({ backends }) => backends.map(({ service }) => service)));
   instance.shared.publish('stream-plan', routeId(instance), plan);
 }
 

@@ -8,6 +8,7 @@ import { serviceTitle } from '../../backend/service-refs.js';
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../../common/claims.js';
 import { objectKey, SAME_IN_NGINX, silenced, warn } from '../../common/instance.js';
+import { publishServices } from '../../features/zones/services.js';
 import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
 import { WEIGHT_SCALE } from '../../features/canary/feature.js';
 import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
@@ -59,6 +60,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     shared.publish('canary-host', `${namespace} ${host}`, true);
     shared.publish('canary', `${namespace} ${key}`, { access, backend, rank, ...selection }, { rank, title: null });
   }
+  publishServices(instance, () => backends.map(({ service }) => ({ name: service })));
   const threshold = Math.ceil((Math.min(weight, total) * WEIGHT_SCALE) / total);
   shared.publish('canary-plan', objectKey(instance), {
     backends,
