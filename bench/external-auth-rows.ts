@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,13 +7,11 @@ import { nginxClass, protectedIngress } from '../test/deploy/external-auth/objec
 import { service } from '../test/support/objects.js';
 import { send } from '../test/deploy/site.js';
 import { startHaproxy } from '../test/support/haproxy.js';
-import { CLI } from '../test/support/project.js';
 import { until } from '../test/support/until.js';
-import type { Manifest } from './data.js';
+import { renderedProxy, wrkRate } from './one-proxy.js';
 import { median, medianRatio } from './statistics.js';
 import { atLeast, reported, type Row, skipped } from './table.js';
-import { trafficConfig } from './tls/live-cluster.js';
-import { manifestDirectory, temporaryDirectory } from './tls/server.js';
+import { temporaryDirectory } from './tls/server.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 
 const ROUNDS = 5;
@@ -97,7 +95,7 @@ export async function externalAuthRows(names: readonly string[]): Promise<readon
   const stops: (() => Promise<unknown>)[] = [];
   try {
     stops.push((await startHaproxy(path, { socket: join(path, 'pods.sock') })).stop);
-    stops.push((await startHaproxy(rendered(join(path, 'output')), { socket: join(path, 'proxy.sock') })).stop);
+    stops.push((await startHaproxy(rendered(), { socket: join(path, 'proxy.sock') })).stop);
     const nginx = spawn('nginx', ['-p', path, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: 'inherit' });
     const exited = once(nginx, 'exit');
     stops.push(() => (nginx.kill(), exited));
@@ -137,18 +135,13 @@ function rowsOf(rounds: readonly Rates[]): Row[] {
   ];
 }
 
-function rendered(output: string): string {
+function rendered(): string {
   const annotations = { 'auth-url': `http://127.0.0.1:${AUTH_PORT}/auth`, 'auth-response-headers': 'X-User' };
   const ingresses = [protectedIngress('app', annotations), protectedIngress('open', {})];
-  const resources = manifestDirectory([nginxClass, ...service('shop', 'web', POD_PORT), ...ingresses] as Manifest[]);
-  const config = trafficConfig({ nbthread: 1, externalAuth: { exemptNetworks: ['127.0.0.1'] } });
-  execFileSync(process.execPath, [CLI, 'render', '--config', config, '--resources', resources, '-o', output]);
-  return output;
+  const settings = { externalAuth: { exemptNetworks: ['127.0.0.1'] } };
+  return renderedProxy([nginxClass, ...service('shop', 'web', POD_PORT), ...ingresses], settings);
 }
 
 function requestRate(port: number, host: string): number {
-  const args = ['-t1', '-c32', '-d2s', '-H', `Host: ${host}`, '-H', `Cookie: ${COOKIE}`, `http://127.0.0.1:${port}/a`];
-  const report = execFileSync('wrk', args, { encoding: 'utf8' });
-  if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests to ${host} failed:\n${report}`);
-  return Number(/Requests\/sec:\s+(\S+)/.exec(report)?.[1]);
+  return wrkRate(port, [`Host: ${host}`, `Cookie: ${COOKIE}`]);
 }

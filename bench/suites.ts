@@ -96,6 +96,10 @@ const EJECTION_ROWS = ['ejection-throughput', 'ejection-idle-cpu', 'ejection-idl
 
 const EXTERNAL_AUTH_ROWS = ['external-auth-to-nginx', 'external-auth-to-nginx-keepalive', 'external-auth-to-open'];
 
+const JWT_ROWS = ['jwt-to-auth-url', 'jwt-to-open'];
+
+const ZONE_ROWS = ['zones-requests-leaving', 'zones-throughput'];
+
 async function downloadGatewayCrds(): Promise<void> {
   (await import('../test/conformance/gateway/go-module.js')).gatewayCrdDirectory();
 }
@@ -232,6 +236,20 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: EXTERNAL_AUTH_ROWS,
     isolated: true,
     run: async () => (await import('./external-auth-rows.js')).externalAuthRows(EXTERNAL_AUTH_ROWS),
+  },
+  jwt: {
+    rows: JWT_ROWS,
+    isolated: true,
+    run: async () => (await import('./jwt/traffic-rows.js')).jwtTrafficRows(JWT_ROWS),
+  },
+  'jwt-review': {
+    rows: ['jwt-review-3000'],
+    run: async () => (await import('./jwt/review-rows.js')).jwtReviewRows(),
+  },
+  zones: {
+    rows: ZONE_ROWS,
+    isolated: true,
+    run: async () => (await import('./zone-rows.js')).zoneRows(ZONE_ROWS),
   },
   'route-list': {
     rows: [

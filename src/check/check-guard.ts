@@ -15,8 +15,8 @@ const DIRECTIVES = new Set([
 const TUNING = /^(?:tune\.|ssl-default-)/;
 
 const FILE_OPTION = /^(?:-f.*|(?:.+-)?(?:file|crt)|errorfile|crt-list|tls-ticket-keys|namespace|ech)$/;
-/** With a fixed algorithm, the second argument is a path. */
-const PUBLIC_KEY = /\bjwt_verify\([REP]S\d{3},([\w./-]+)\)/g;
+/** The second argument can be a path. */
+const PUBLIC_KEY = /\bjwt_verify\([\w.]+,([\w./-]+)\)/g;
 const RELATIVE_PATH = /^[\w+=~-][\w.+=~-]*(?:\/[\w+=~-][\w.+=~-]*)*\/?$/;
 const ADDRESS_OPTION = /^(?:addr|agent-addr|except|socket|socks4|source|usesrc)$/;
 const HAS_ADDRESS_OPTIONS = /^(?:server|server-template|default-server|peer|nameserver|source|option|stats|\w+-check)$/;

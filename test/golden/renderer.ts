@@ -16,15 +16,17 @@ function linesOf(files) {
   return files.find(({ name }) => name === 'haproxy.cfg').text.split('\n');
 }
 
+/** These settings add components, so a case cannot turn them on afterwards. */
+const STRUCTURAL = { hostOwnership: { mode: 'none' }, zoneAwareRouting: true };
+
 function executorWith(extraContext: object): Executor {
   return new Executor(configOf({ extends: 'shipped', check: { timeout: '60s' }, extraContext }));
 }
 
 /** Renders cases with the shipped configuration, one at a time. */
 export class GoldenRenderer {
-  readonly #executor = executorWith({});
-  /** This setting adds components, so a case cannot turn it on afterwards. */
-  #withOwnership: Executor | undefined;
+  /** By the JSON of their structural settings. */
+  readonly #executors = new Map<string, Executor>();
   readonly #results = new Map<string, Result>();
 
   /** `text` is the content of the case's .out file. */
@@ -35,7 +37,7 @@ export class GoldenRenderer {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#executor.close(), this.#withOwnership?.close()]);
+    await Promise.all([...this.#executors.values()].map((executor) => executor.close()));
   }
 
   async #resultOf(golden: GoldenCase): Promise<Result> {
@@ -45,9 +47,9 @@ export class GoldenRenderer {
   }
 
   async #render({ name, objects, extraContext }: GoldenCase): Promise<Result> {
-    const executor = extraContext['hostOwnership']
-      ? (this.#withOwnership ??= executorWith({ hostOwnership: { mode: 'none' } }))
-      : this.#executor;
+    const structural = Object.fromEntries(Object.entries(STRUCTURAL).filter(([key]) => extraContext[key]));
+    const executor = this.#executors.get(JSON.stringify(structural)) ?? executorWith(structural);
+    this.#executors.set(JSON.stringify(structural), executor);
     const manifests = parseManifests(objects.map((object) => JSON.stringify(object)).join('\n---\n'), `${name}.yaml`);
     if (manifests.problems.length > 0) throw new Error(JSON.stringify(manifests.problems));
     const rendered = await executor.render({

@@ -150,6 +150,16 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} cannot finish an audit or repair what it found. /readyz?verbose of its
             replicas gives the cause.
+      - alert: RendergateKeysStale
+        expr: max by (namespace, url) (rendergate_url_stale_seconds) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The keys of a JWT provider are not being refreshed.
+          description: >-
+            rendergate in {{ $labels.namespace }} cannot fetch or use {{ $labels.url }}. Tokens of new keys get a 401, and
+            revoked keys stay valid. Search the server's log for that URL.
       - alert: RendergateLimitTableFull
         expr: max by (namespace) (haproxy_sticktable_used{name=~"limits-.*"}) > 200000
         for: 5m

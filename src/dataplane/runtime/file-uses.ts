@@ -23,7 +23,7 @@ const KIND_BY_KEYWORD: ReadonlyMap<string, FileUse['kind']> = new Map([
 ]);
 
 const MAP_CALL = /(?<![\w-])((?:set-|del-)?map(?:_\w+)?)\(['"]?([^,)'"]+)/g;
-const JWT_KEY = /\bjwt_verify\(\w+,['"]?([^)'"]+)/g;
+const JWT_KEY = /\bjwt_verify\([\w.]+,['"]?([^)'"]+)/g;
 /** HAProxy keeps these in a tree. For `map_beg` the longest prefix wins. */
 const INDEXED = /^map(_(str|beg)(_\w+)?)?$/;
 

@@ -83,14 +83,8 @@ function readFetch(name: string, list: string, into: References): void {
 function readConverter(name: string, list: string, into: References, isCertain: boolean): void {
   if (LOCAL_CONVERTERS.has(name) || isLuaKeyword(name)) return;
   if (MAP_CONVERTER.test(name)) into.file(plainArguments(list, into)[0], 'map', { converter: name, isCertain });
-  else if (name === 'jwt_verify') readJwtKey(plainArguments(list, into), into);
+  else if (name === 'jwt_verify') into.file(plainArguments(list, into)[1], 'content');
   else if (name === 'in_table' || COUNTER.test(name)) into.name(plainArguments(list, into).at(-1));
-  else into.unknown();
-}
-
-/** With other algorithms, or one from a variable, the second argument need not be a file. */
-function readJwtKey([algorithm = '', key]: readonly string[], into: References): void {
-  if (/^[REP]S\d{3}$/.test(algorithm)) into.file(key, 'content');
   else into.unknown();
 }
 

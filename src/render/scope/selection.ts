@@ -15,6 +15,7 @@ export class Selection {
   /** The ids of the profiles whose heirs the change can break. */
   readonly affectedProfiles = new Set<string>();
   readonly #followed = new Set<string>();
+  #sharedLoads: readonly FileUse[] | undefined;
 
   constructor(
     private readonly base: ScopeIndex,
@@ -59,6 +60,7 @@ export class Selection {
       for (const role of FILE_ROLES) {
         for (const unit of index.find(role, path)) {
           const isLineBased = role === 'map' || role === 'patterns';
+          if (role === 'map' && this.#isLoadedAnyway(path, unit)) continue;
           if (isLineBased && index.factsOf(unit).isProfile) this.#addWithOneHeir(unit);
           else affect([unit]);
         }
@@ -89,6 +91,17 @@ export class Selection {
   /** A shared `defaults` section passes a profile on to proxies that do not name it. */
   #hasSharedHeir(profiles: readonly string[]): boolean {
     return [...this.index.shared.values()].some(({ names }) => profiles.some((profile) => names.includes(profile)));
+  }
+
+  /** Whether a shared unit, which is in every check, loads the map with each match type that this reader has for it. */
+  #isLoadedAnyway(path: string, reader: Unit): boolean {
+    const { isShared, files } = this.index.factsOf(reader);
+    if (isShared) return false;
+    this.#sharedLoads ??= [...this.index.shared.values()].flatMap((facts) =>
+      facts.files.filter((use) => use.isCertain),
+    );
+    const loads = this.#sharedLoads.filter((use) => use.path === path);
+    return files.every((use) => use.path !== path || loads.some(({ converter }) => converter === use.converter));
   }
 
   /** The entries of a map load in the same way for every proxy that inherits its reader. */

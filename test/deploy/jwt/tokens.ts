@@ -12,11 +12,11 @@ export interface SigningKey {
   readonly pem: string;
 }
 
-const CURVES = { ES256: 'P-256', ES384: 'P-384', ES512: 'P-521' };
+const CURVES: Record<string, string> = { ES256: 'P-256', ES384: 'P-384', ES512: 'P-521' };
 
 export function makeKey(alg: string, kid?: string, modulusLength = 2048): SigningKey {
   const { privateKey, publicKey } = alg.startsWith('ES')
-    ? generateKeyPairSync('ec', { namedCurve: CURVES[alg] })
+    ? generateKeyPairSync('ec', { namedCurve: CURVES[alg] ?? alg })
     : generateKeyPairSync('rsa', { modulusLength });
   const jwk = { ...publicKey.export({ format: 'jwk' }), alg, kid };
   return { alg, kid, privateKey, jwk, pem: String(publicKey.export({ type: 'spki', format: 'pem' })) };
