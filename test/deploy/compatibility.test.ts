@@ -206,7 +206,7 @@ describe('a bad value', () => {
     ...(nginx?.names ?? []).map((one) => NGINX + one),
   ]);
   /** Free text, or validated by HAProxy. */
-  const ANY_TEXT = /^rendergate\.dev\/(timeout-(server|connect)|cors-allow-origin)$/;
+  const ANY_TEXT = /^rendergate\.dev\/(timeout-(server|connect)|cors-allow-origin|jwt-(audiences|issuer))$/;
 
   it.each(keys)('of %s is denied with the expected form and a fix', async (key) => {
     const denial = deniedFor(key, { expected: expect.any(String), fix: expect.any(String) });

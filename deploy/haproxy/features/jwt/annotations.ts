@@ -3,6 +3,7 @@ import { ALWAYS_READ } from '../../backend/trusted-headers.js';
 import { hasControlCharacter, isMapping, isName } from '../../common/fields.js';
 import type { Annotation, ParseContext, SettingsOf } from '../../values/annotation.js';
 import { BOOLEAN, parseBoolean } from '../../values/basic.js';
+import { checkCharacters } from '../../values/headers.js';
 import { isHeaderName, isManagedHeader } from '../external-auth/values.js';
 import { parseJson } from './json.js';
 import type { ClaimHeader, RequiredClaim } from './model.js';
@@ -123,6 +124,7 @@ function parseScopes(value: string, context: ParseContext): string[] {
 }
 
 function parseClaims(value: string, context: ParseContext): RequiredClaim[] {
+  checkCharacters(value, context);
   const claims = parseJson(value);
   if (!isMapping(claims)) context.reject('is not a JSON object');
   const textOf = (one: unknown): string => {
