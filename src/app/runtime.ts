@@ -56,6 +56,8 @@ export interface RuntimeOptions {
   readonly urlBounds?: Partial<UrlBounds> | undefined;
   /** Replaces the HTTP client that answers `http.fetch`. */
   readonly urls?: AnswerSources['inputs'];
+  /** Texts by URL, for which no request is made. */
+  readonly assumedUrls?: AnswerSources['assumed'];
   /** Replaces the configured checker. The runtime closes it. */
   readonly checker?: Checker;
   /** Replaces the start of a new render thread. */
@@ -107,7 +109,8 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     onContents: (verdicts) => inputs?.settled(verdicts),
     objects: () => cluster.objects(),
     absent: () => cluster.absent,
-    provide: (needs, signal) => answerNeeds(needs, { cluster, inputs: options.urls ?? inputs }, signal),
+    provide: (needs, signal) =>
+      answerNeeds(needs, { cluster, inputs: options.urls ?? inputs, assumed: options.assumedUrls }, signal),
     quarantine: state.read,
     onRetries: () => coordinator.retryQuarantined(),
     onRestart: ({ reason, progress: { instance }, reconciling }) => {

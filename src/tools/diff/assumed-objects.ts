@@ -1,7 +1,8 @@
 // Stand-ins for the Services, Secrets and CA bundles that charts and operators create, so that no repository has them.
+import { createPublicKey } from 'node:crypto';
 import { entriesOf, ownValue, valueAt } from '../../config/schema-issues.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { ASSUMED_NAME } from '../../config/shipped-contract.js';
+import { ASSUMED_NAME, JWT_PROVIDERS } from '../../config/shipped-contract.js';
 import { asString, mappingsAt } from '../../input/gateway/references.js';
 import type { InputObject } from '../../input/read-input.js';
 import { titleOf } from '../../input/summary.js';
@@ -61,6 +62,29 @@ export async function assumeObjects(
     assumed.push(...placesOf({ apiVersion: 'v1', kind, namespace, name, text, line: undefined }, accepts));
   }
   return { titles: missing.map(([title]) => title).sort(), objects: assumed };
+}
+
+/** Stand-ins for the keys of the JWT providers, so that no result depends on whether CI can reach them. */
+export async function assumeKeys(
+  config: RenderConfig,
+): Promise<{ titles: string[]; config: RenderConfig; assumedUrls?: ReadonlyMap<string, string> }> {
+  const providers = entriesOf(config.extraContext[JWT_PROVIDERS.setting]).filter(([, provider]) => isRecord(provider));
+  if (config.http === undefined || providers.length === 0) return { titles: [], config };
+  const origin = `https://${ASSUMED_NAME}`;
+  const jwksUri = `${origin}/`;
+  const { cert } = await (keyPair ??= generateKeyPair());
+  const replaced = Object.fromEntries(
+    providers.map(([name, provider]) => [name, { ...(provider as object), jwksUri }]),
+  );
+  return {
+    titles: providers.map(([name]) => `the keys of JWT provider ${name}`),
+    config: {
+      ...config,
+      extraContext: { ...config.extraContext, [JWT_PROVIDERS.setting]: replaced },
+      http: { ...config.http, origins: { ...config.http.origins, [origin]: { intervalMs: 0 } } },
+    },
+    assumedUrls: new Map([[jwksUri, JSON.stringify({ keys: [createPublicKey(cert).export({ format: 'jwk' })] })]]),
+  };
 }
 
 /** Gives a stand-in's content to each Secret that is encrypted or has variables. */

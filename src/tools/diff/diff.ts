@@ -17,7 +17,7 @@ import { withEngine } from '../offline/with-engine.js';
 import { guardStderr } from '../review/github.js';
 import { countResult, exitCodeOf } from '../review/review-object.js';
 import { withWiderLists } from './access-edits.js';
-import { assumeObjects, withUsableSecrets } from './assumed-objects.js';
+import { assumeKeys, assumeObjects, withUsableSecrets } from './assumed-objects.js';
 import { withAttachments } from './attachments.js';
 import { prepareChanges, type TreeChanges } from './changes.js';
 import { combine, type Compared } from './combine.js';
@@ -152,8 +152,10 @@ async function review(
   const all = [...cluster.objects(), ...changes.unreviewed, ...changes.reviewed.flatMap(({ writes }) => writes)];
   const assumed = await assumeObjects(options.strictReferences === true ? [] : parseStored(all), config);
   cluster.apply(assumed.objects);
-  return withEngine({ ...options, config, cluster }, (engine) =>
-    compareForRendergate(changes, { engine, inputConfig, classes, gateways, classProblem: undefined }, assumed.titles),
+  const { titles: keys, ...withKeys } = await assumeKeys(config);
+  const titles = [...assumed.titles, ...keys];
+  return withEngine({ ...options, ...withKeys, cluster }, (engine) =>
+    compareForRendergate(changes, { engine, inputConfig, classes, gateways, classProblem: undefined }, titles),
   );
 }
 

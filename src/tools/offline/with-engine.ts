@@ -3,7 +3,10 @@ import { ThreadLost } from '../../render/host/render-thread.js';
 import { Engine, type EngineOptions } from './engine.js';
 import { showProgress } from './progress-bar.js';
 
-export interface CommandEngineOptions extends Pick<EngineOptions, 'config' | 'cluster' | 'credentials' | 'checker'> {
+export interface CommandEngineOptions extends Pick<
+  EngineOptions,
+  'config' | 'cluster' | 'credentials' | 'checker' | 'assumedUrls'
+> {
   /** Log messages to suppress, because the command reports the same facts. */
   readonly muted?: readonly string[];
 }
@@ -16,7 +19,7 @@ const MAX_LOSSES = 3;
 
 /** Starts an engine, with progress and warnings on stderr, and runs `work` after the first reconcile. */
 export async function withEngine<T>(
-  { config, cluster, credentials, checker, muted = [] }: CommandEngineOptions,
+  { config, cluster, credentials, checker, assumedUrls, muted = [] }: CommandEngineOptions,
   work: (engine: Engine) => T | Promise<T>,
 ): Promise<T> {
   let giveUp: (error: Error) => void;
@@ -26,6 +29,7 @@ export async function withEngine<T>(
     config,
     cluster,
     credentials,
+    assumedUrls,
     ...(checker && { checker }),
     log: stderrLog([...PROBLEMS, ...muted]),
     onThreadLost: (reason, instance) => {
