@@ -71,6 +71,7 @@ export class HttpInputs {
   /** The total length of all retained texts. */
   #textLength = 0;
   #forgotten = 0;
+  #hasSettled = false;
   /** The URLs whose newest content the render thread does not have yet, or has refused and may retry. */
   readonly #behind = new Set<WatchedUrl>();
   readonly #timers = new Map<WatchedUrl, NodeJS.Timeout>();
@@ -152,8 +153,9 @@ export class HttpInputs {
     return [...this.#urls.values()].filter(({ need }) => need.isPersistent);
   }
 
+  /** Before a render is accepted, some of the stored URLs may not have been read yet. */
   #save(): void {
-    if (this.#persistent?.isLoaded === true) this.#persistent.save(this.#persistentUrls());
+    if (this.#hasSettled && this.#persistent?.isLoaded === true) this.#persistent.save(this.#persistentUrls());
   }
 
   #rejectOverLimit(url: WatchedUrl): void {
@@ -186,6 +188,7 @@ export class HttpInputs {
   settled({ accepted, refused }: ContentVerdicts): void {
     for (const { key, version } of accepted) this.#change(this.#urls.get(key), (url) => url.accept(version));
     for (const one of refused) this.#refuse(this.#urls.get(one.key), one);
+    this.#hasSettled = true;
     this.#save();
     for (const url of this.#behind) {
       this.#behind.delete(url);

@@ -5,7 +5,7 @@ import { unsafeLines } from '../../../src/check/check-guard.js';
 import { createHaproxyChecker } from '../../../src/check/haproxy-checker.js';
 import { startServer } from '../../support/listen.js';
 import { ingress, ingressClass, rule, secret, service } from '../../support/objects.js';
-import { openCluster, shippedWith, whileStored } from '../cluster.js';
+import { openCluster, renderCluster, shippedWith, whileStored } from '../cluster.js';
 import { gateway, gatewayClass, httpRoute, namespaceObject, prefixRule } from '../gateway-objects.js';
 import { ISSUER, jwksOf, makeKey, OWN_KEYS } from './tokens.js';
 
@@ -130,6 +130,18 @@ it("gives no object the keys of another namespace's Secret", () =>
     expect(rulesOf('shop_api')).toContain('jwt_verify');
     expect(rulesOf('other_copy')).toContain('JWT authentication has no keys');
   }));
+
+it("keeps the operator's default off an ACME solver, and only off that", async () => {
+  const defaultAnnotations = Object.fromEntries(
+    Object.entries(STAFF).map(([name, one]) => [`rendergate.dev/${name}`, one]),
+  );
+  const rules = [rule('api.test', ['Exact', '/.well-known/acme-challenge/abc', 'web'])];
+  const objects = [ingressClass, api({}), ingress('shop', 'solver', { rules })];
+  const config = (await renderCluster(objects, { jwtProviders, defaultAnnotations })).get('haproxy.cfg');
+  expect(config).toMatch(/^backend shop_solver\S+ from profile-plain$/m);
+  expect(config).toMatch(/^backend shop_api\S+ from profile-[\da-f]{24}$/m);
+  expect(config).toContain('jwt_verify');
+});
 
 it('is refused by name without Lua', async () => {
   const plain = await openCluster([ingressClass], { lua: false });

@@ -110,7 +110,7 @@ function namesItsHosts({ item, renderSubject }: Instance): boolean {
 }
 
 /** An object that cert-manager creates for an HTTP-01 challenge. The certificate authority cannot sign in. */
-function isAcmeSolver({ item, renderSubject }: Instance): boolean {
+export function isAcmeSolver({ item, renderSubject }: Instance): boolean {
   const { spec } = item as Ingress;
   const paths =
     renderSubject.alias === 'ingresses'

@@ -8,7 +8,7 @@ export const JWT = {
   annotations: ANNOTATIONS,
   publish: publishTrust,
   objectPolicy(settings: Settings, instance) {
-    if (!isRequested(settings)) return undefined;
+    if (!isRequested(instance, settings)) return undefined;
     const jwt: Jwt = {
       trust: trustOf(instance, settings),
       audiences: settings.jwtAudiences ?? [],

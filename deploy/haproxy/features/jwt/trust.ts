@@ -5,7 +5,9 @@ import { type Instance, rejectAccessRule } from '../../common/instance.js';
 import { requireScript } from '../../common/lua.js';
 import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
 import { type Annotation, fieldOfRow } from '../../values/annotation.js';
+import { PREFIX } from '../../values/prefixes.js';
 import type { Settings as BasicAuthSettings } from '../basic-auth/annotations.js';
+import { isAcmeSolver } from '../external-auth/policy.js';
 import type { Unresolved } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import { JWKS_KEY, type PublicKey, readSecretKeys } from './keys.js';
@@ -34,8 +36,11 @@ const OPTIONS = [
   'jwtClaimHeaders',
 ] as const;
 
-export function isRequested(settings: Settings): boolean {
-  return !settings.blocked && OPTIONS.some((option) => settings[option] !== undefined);
+export function isRequested(instance: Instance, settings: Settings): boolean {
+  if (settings.blocked || OPTIONS.every((option) => settings[option] === undefined)) return false;
+  // A certificate authority has no token, so the operator's default annotations do not apply to cert-manager's solver.
+  const own = instance.item.metadata.annotations ?? {};
+  return OPTIONS.some((option) => own[PREFIX + ANNOTATIONS[option].name]) || !isAcmeSolver(instance);
 }
 
 /** Undefined if the keys cannot be used. */
@@ -45,7 +50,7 @@ export function trustOf(instance: Instance, settings: Settings): Trust | undefin
 }
 
 export function publishTrust(settings: Settings, instance: Instance): Unresolved | undefined {
-  if (!isRequested(settings)) return undefined;
+  if (!isRequested(instance, settings)) return undefined;
   const { jwtProvider } = settings;
   const source =
     conflictOf(instance, settings) ??
