@@ -1,7 +1,10 @@
 // Runs histories in lock step in one installation, so that they share its start, checks and reloads.
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { gatewayClass } from '../../deploy/gateway-objects.js';
+import { ISSUER } from '../../deploy/jwt/tokens.js';
 import { canTestHttp3 } from '../../http3/client.js';
 import { compatibleClassNamed, ingressClass } from '../../support/objects.js';
 import { send } from '../client.js';
@@ -15,6 +18,7 @@ import { COMPATIBLE_CLASS, gatewayOf, grantsOf } from './manifests.js';
 import { Pods } from './pods.js';
 import type { Settings } from './settings.js';
 import { GRACE_MS, Timeline } from './timeline.js';
+import { PROVIDER, startProvider } from './tokens.js';
 import { type Finding, Trial } from './trial.js';
 
 /** The pause between the waves of requests that are sent until the reload has ended. */
@@ -39,6 +43,7 @@ export class Batch {
 
   private constructor(
     private readonly network: Network,
+    private readonly provider: Server,
     seeds: readonly number[],
     private readonly options: BatchOptions,
   ) {
@@ -54,7 +59,7 @@ export class Batch {
 
   /** The seeds must have the same settings. */
   static async open(seeds: readonly number[], options: BatchOptions): Promise<Batch> {
-    return new Batch(await Network.open(), seeds, options);
+    return new Batch(await Network.open(), await startProvider(options.keys.signers), seeds, options);
   }
 
   get findings(): Finding[] {
@@ -80,6 +85,7 @@ export class Batch {
     for (const trial of this.#trials) trial.close();
     this.installation.close();
     this.#pods.close();
+    this.provider.close().closeAllConnections();
     this.network.close();
   }
 
@@ -88,18 +94,25 @@ export class Batch {
     const { hasOwnership, hasGlobalAuth, hasTrustedProxy, hasHttp3, others } = this.#trials[0]?.state
       .settings as Settings;
     const grants = Object.fromEntries(this.#trials.flatMap(({ state }) => grantsOf(state)));
+    const jwksUri = `http://127.0.0.1:${(this.provider.address() as AddressInfo).port}/keys`;
     installation.configure({
       ...others,
       ...(hasOwnership && { hostOwnership: { mode: 'first', grants } }),
       ...(hasGlobalAuth && { externalAuth: { global: { url: await this.#startAuthService(), timeout: '30s' } } }),
       ...(hasTrustedProxy && { trustedProxies: [network.frontProxy] }),
       ...(hasHttp3 && canTestHttp3() && { http3: { enabled: true } }),
+      jwtProviders: { [PROVIDER]: { issuer: ISSUER, jwksUri } },
       configBackend: true,
       global: { maxconn: 500 + 50 * this.#trials.length },
     });
     installation.store.put(ingressClass, compatibleClassNamed(COMPATIBLE_CLASS), gatewayClass, service('marker/web'));
     await this.#write(true);
     await installation.start();
+    // The start does not wait for a provider.
+    await installation.until("the provider's key", () =>
+      installation.published('haproxy.cfg').includes(`JWT provider ${PROVIDER}: 1`),
+    );
+    await installation.settled();
     this.#markApplied();
     await this.#all((trial) => trial.probeAll());
   }

@@ -1,11 +1,13 @@
 // The product's tables say which features exist. This file says how to use each of them.
 import { ALL_ROWS } from '../../../scripts/generate/annotations-page.js';
 import { loadModule } from '../../../scripts/generate/load-module.js';
+import { AUDIENCE, ISSUER } from '../../deploy/jwt/tokens.js';
 import type { Random } from '../../fuzz/random.js';
 import { UPSTREAM_NAME } from '../keys.js';
 import { PORTS } from '../network.js';
 import { aliasOf, type Bit, FORGED_ADDRESS, has, LISTENERS, other, REDIRECT_HOST, SECRET_PATH } from './state.js';
 import { DELEGATED_PATHS, detour, hostOf, namespaceOf, OUTSIDER, type Route, type State } from './state.js';
+import { GROUP, PROVIDER, SCOPES, TOLERANCE_SECONDS } from './tokens.js';
 
 export const ROWS = new Map(ALL_ROWS.map((row) => [row.name, row]));
 export const FILTER_TYPES = Object.keys(loadModule<{ allFilters(): object }>('policy/filter-table').allFilters());
@@ -48,7 +50,15 @@ const SCRIPTS = String.raw`\.php$`;
 const DENIAL = `location ${SECRET_PATH} { deny all; } location ~* ${SCRIPTS} { deny all; }`;
 
 export const RANGES = ['allow-source-range', 'deny-source-range'];
-export const RULES = [...RANGES, 'auth-secret', 'auth-url', 'deny-paths', 'fixed-responses'];
+export const RULES = [
+  ...RANGES,
+  'auth-secret',
+  'auth-url',
+  'deny-paths',
+  'fixed-responses',
+  'jwt-secret',
+  'jwt-provider',
+];
 
 export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => string>> = {
   ...Object.fromEntries(EXAMPLES.trim().split(/\s+/).map(exampleOf)),
@@ -69,6 +79,16 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
   'auth-tls-secret': ({ state, route }) => `ca-${state.tenants[route.tenant].caSecret}`,
   'auth-tls-verify-client': ({ route }) => (route.isCertificateOptional ? 'optional' : 'on'),
   'auth-tls-match-cn': () => 'CN=staff',
+  'jwt-provider': () => PROVIDER,
+  'jwt-secret': () => 'token-keys',
+  'jwt-issuer': () => ISSUER,
+  'jwt-audiences': () => `billing, ${AUDIENCE}`,
+  'jwt-scopes': () => SCOPES.join(),
+  'jwt-claims': () => JSON.stringify({ groups: ['support', GROUP], sub: '*' }),
+  // No token has the claim `team`, so a client's copy would have nothing to compete with.
+  'jwt-claim-headers': () => 'X-Subject: sub, X-User: sub, X-Team: team',
+  'jwt-clock-tolerance': () => `${TOLERANCE_SECONDS}s`,
+  'jwt-pass-preflights': () => 'true',
   'backend-protocol': ({ route, random, isNginx }) => {
     const values = isNginx ? ['HTTPS', 'GRPCS', 'HTTP', 'GRPC'] : ['https', 'h2-tls', 'http', 'h2'];
     // NGINX's proxy_set_header has no effect on gRPC.
@@ -153,7 +173,9 @@ export const ROUTES: Readonly<Record<string, (random: Random) => Pick<Route, 'ki
 
 /** What a feature needs to have an effect, besides `requires` in its row. */
 const NEEDS: readonly (readonly [RegExp, ...string[]])[] = [
-  [/^(auth-type|satisfy)$/, 'auth-secret'],
+  [/^auth-type$/, 'auth-secret'],
+  [/^jwt-/, 'jwt-audiences'],
+  [/^jwt-(secret|issuer)$/, 'jwt-secret', 'jwt-issuer'],
   [/^auth-tls-/, 'auth-tls-secret'],
   [/^(affinity-mode|session-cookie-)/, 'affinity'],
   [/^canary/, 'canary', 'canary-weight'],
@@ -168,6 +190,7 @@ const NEEDS: readonly (readonly [RegExp, ...string[]])[] = [
 
 /** Pairs that are denied together, or of which one hides the other. They meet on different objects. */
 const CONFLICTS: readonly (readonly [RegExp, RegExp])[] = [
+  [/^jwt-provider$/, /^jwt-secret$/],
   [/^path-rewrite$/, /^rewrite-target$/],
   [/^RequestRedirect$/, /^(URLRewrite|RequestMirror)$/],
   [/^permanent-redirect$/, /^temporal-redirect$/],
@@ -180,8 +203,15 @@ export function withNeeds(features: readonly string[]): string[] {
   const all = new Set(features);
   for (const name of all) {
     const needs = NEEDS.flatMap(([pattern, ...names]) => (pattern.test(name) ? names : []));
-    for (const needed of [...needs, ...(ROWS.get(name)?.requires?.slice(0, 1) ?? [])]) all.add(needed);
+    const required = ROWS.get(name)?.requires?.slice(0, 1) ?? [];
+    for (const needed of needs) all.add(needed);
+    if (!name.startsWith('jwt-')) for (const needed of required) all.add(needed);
+    else if (!['jwt-provider', 'jwt-secret', 'jwt-issuer'].some((one) => all.has(one)))
+      all.add(required[0] ?? 'jwt-secret');
   }
+  // `satisfy` needs a token or a password as the alternative, and only with it can a route have both.
+  if (all.has('jwt-audiences') && all.has('auth-secret')) all.add('satisfy');
+  if (all.has('satisfy') && !all.has('jwt-audiences')) all.add('auth-secret');
   return [...all];
 }
 

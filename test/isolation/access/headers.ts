@@ -1,7 +1,8 @@
 // Which headers a Pod may get, according to the manual.
 import type { Header } from './connection.js';
-import { type Peer, verifiersOf } from './rules.js';
+import { type Client, jwtRefusal, verifiersOf } from './rules.js';
 import { FORGED_ADDRESS, has, LISTENERS, type Role, type Route, type State } from './state.js';
+import { SUBJECT } from './tokens.js';
 
 export const FORGED = 'forged';
 
@@ -14,24 +15,26 @@ const DOCUMENTED = [
   /^(host|connection|content-length|x-rendergate-hop|x-scheme|x-request-id|x-original-forwarded-(for|host))$/,
   /^ssl-client-(verify|subject-dn|issuer-dn|cert)$/,
   /^x-(code|format|namespace|ingress-name|service-name|service-port)$/,
-  /^x-(sent-from|user|tenant|realm|copy-of-.*)$/,
+  /^x-(sent-from|user|subject|tenant|realm|copy-of-.*)$/,
 ];
 
 export interface Delivery {
   readonly role: Role;
-  readonly peer: Peer;
+  readonly peer: Client;
   /** The client's IP address. */
   readonly from: string;
   readonly sent: readonly Header[];
   readonly received: readonly Header[];
 }
 
-/** A header that the Pod would believe, and whose value the client chose. */
+/** A header that the Pod would believe, and whose value the client chose or comes from a token that is not valid. */
 export function forgery(state: State, route: Route, delivery: Delivery): string | undefined {
   const dropsPunctuation = route.isCompatible && !has(route, 'header-names');
   const setsProxyHeaders = route.isCompatible || has(route, 'proxy-headers');
   const forged = delivery.received.find(([spelling, value]) => {
     const name = spelling.replace(/[_.]/g, '-').replace('x-copy-of-', '');
+    if (value.includes(SUBJECT))
+      return !has(route, 'jwt-claim-headers') || jwtRefusal(state, route, delivery.peer.jwt) !== undefined;
     // ingress-nginx passes the client's X-Forwarded-For on under this name.
     if (name === 'x-original-forwarded-for') return setsProxyHeaders && value.includes(FORGED);
     if (name === 'x-scheme' && setsProxyHeaders) return value.includes(FORGED);
@@ -56,6 +59,7 @@ export function leak({ sent, received }: Delivery, isPassedThrough: boolean, isT
 function isTrusted(state: State, route: Route, { role, peer }: Delivery, name: string): boolean {
   if (FORWARDED.test(name)) return true;
   if (name.startsWith('ssl-client-')) return peer.entry === LISTENERS.mutualTls || verifiersOf(state, route).length > 0;
+  if (/^x-(subject|user|team)$/.test(name) && has(route, 'jwt-claim-headers')) return true;
   if (role === 'auth')
     return name === 'x-realm' ? has(route, 'auth-snippet') : has(route, 'auth-url') && FOR_AUTH_SERVICE.test(name);
   if (name === 'x-user' || name === 'x-groups') return has(route, 'auth-response-headers', 'ExternalAuth');

@@ -13,11 +13,12 @@ import {
 } from './features.js';
 import { BLOCK, historyOf } from './history.js';
 import { manifestsOf } from './manifests.js';
+import { makeSigningKeys } from './tokens.js';
 
 const pair = { cert: 'certificate', key: 'key' };
 const authority = { ca: pair, staff: pair, guest: pair };
 const fixtures = {
-  keys: { site: pair, pod: pair, cas: [authority, authority] },
+  keys: { site: pair, pod: pair, cas: [authority, authority], signers: makeSigningKeys() },
   clients: ['127.0.0.2', '127.0.0.3'],
   addressOf: () => '127.0.0.4',
   clusterIpOf: () => '127.0.0.5',

@@ -3,7 +3,7 @@ import { Random } from '../../fuzz/random.js';
 import { times } from '../objects.js';
 import { canAdd, FEATURES, FILTER_TYPES, RANGES, ROUTES, ROWS, RULES, withNeeds } from './features.js';
 import { settingsOf } from './settings.js';
-import { type Bit, has, isIngress, isStream, LISTENERS, other, OUTSIDER, SNIPPET_RULES } from './state.js';
+import { type Bit, FLAWS, has, isIngress, isStream, LISTENERS, other, OUTSIDER, SNIPPET_RULES } from './state.js';
 import type { Path, Route, State, Tenant, TenantIndex } from './state.js';
 
 const ORDER = 7;
@@ -24,10 +24,12 @@ const FREQUENT: Readonly<Record<string, readonly string[]>> = {
     ...['allow-source-range', 'deny-paths', 'auth-response-headers', 'auth-tls-secret', 'auth-tls-secret'],
     ...['server-snippet', 'configuration-snippet', 'request-headers', 'request-headers', 'ssl-redirect'],
     ...['rewrite-target', 'rewrite-target', 'use-regex', 'server-alias', 'configuration-snippet', 'satisfy'],
+    'jwt-claim-headers',
   ],
   HTTPRoute: [
     ...RULES,
     'auth-response-headers',
+    'jwt-claim-headers',
     'ExternalAuth',
     'RequestHeaderModifier',
     'RequestMirror',
@@ -74,7 +76,7 @@ class Author {
 
   constructor(seed: number) {
     this.#random = new Random(seed);
-    const tenant = (): Tenant => ({ caSecret: 0, ca: this.#bit(), user: 0 });
+    const tenant = (): Tenant => ({ caSecret: 0, ca: this.#bit(), user: 0, signingKey: 0 });
     const tenants = [tenant(), tenant(), tenant()] as const;
     this.#state = { seed, settings: settingsOf(seed), tenants, routes: [], ports: [], gatewayCa: 0 };
   }
@@ -163,7 +165,9 @@ class Author {
       return;
     }
     const row = ROWS.get(feature);
-    const prefersRoute = row?.appliesToRoutes === true && !row.isNginxOnly && this.#random.chance(50);
+    // The last lines of a block are parallel, so they have every feature once.
+    const isLastLine = (this.#state.seed - 1) % BLOCK >= ORDER * ORDER;
+    const prefersRoute = row?.appliesToRoutes === true && !row.isNginxOnly && (this.#random.chance(50) || isLastLine);
     const kind = prefersRoute || FILTER_TYPES.includes(feature) ? 'HTTPRoute' : 'Ingress';
     const fitting = routes.filter((route) => route.kind === kind && canAdd(route, feature));
     const route = this.#random.pick(fitting) ?? this.#newRoute({ kind }, kind === 'Ingress');
@@ -233,12 +237,17 @@ class Author {
   #withFlaw(route: Route): Route {
     if (route.flaw !== undefined) return { ...route, flaw: undefined };
     if (route.isCompatible) return { ...this.#with(route, 'server-snippet'), flaw: 'unknown directive' };
-    return { ...route, flaw: this.#random.pick(['invalid range', 'foreign annotation', 'foreign policy'] as const) };
+    return { ...route, flaw: this.#random.pick(FLAWS) };
   }
 
   #changeCredentials(index: TenantIndex): Step {
     const tenant = this.#state.tenants[index];
+    const hasKeys = this.#state.routes.some((one) => one.tenant === index && has(one, 'jwt-secret'));
     const [what, edit] = this.#random.pick<[string, Partial<Tenant>]>([
+      ...times(hasKeys ? 2 : 0, (): [string, Partial<Tenant>] => [
+        'replaces the signing key in its Secret',
+        { signingKey: other(tenant.signingKey) },
+      ]),
       ['has another user', { user: other(tenant.user) }],
       ['replaces the CA in its Secret', { ca: other(tenant.ca) }],
       ['names the other CA Secret', { ca: other(tenant.ca), caSecret: other(tenant.caSecret) }],
@@ -246,7 +255,7 @@ class Author {
     const tenants = this.#state.tenants.with(index, { ...tenant, ...edit }) as [Tenant, Tenant, Tenant];
     this.#state = { ...this.#state, tenants };
     const affected = this.#state.routes.filter(
-      (one) => one.tenant === index && has(one, 'auth-secret', 'auth-tls-secret'),
+      (one) => one.tenant === index && has(one, 'auth-secret', 'auth-tls-secret', 'jwt-secret'),
     );
     return this.#step(`tenant ${'abc'[index]} ${what}`, affected);
   }

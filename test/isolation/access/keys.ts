@@ -2,6 +2,7 @@ import { issue } from '../../deploy/tls-objects.js';
 import { makeCa, type Pair, sign } from '../../support/client-pairs.js';
 import { UPSTREAM_NAME } from '../keys.js';
 import { type Bit, DOMAIN } from './state.js';
+import { makeSigningKeys, type SigningKeys } from './tokens.js';
 
 /** A client certificate. `auth-tls-match-cn` admits only `staff`. */
 export interface Identity {
@@ -14,6 +15,7 @@ export interface AccessKeys {
   readonly site: Pair;
   readonly pod: Pair;
   readonly cas: readonly [Authority, Authority];
+  readonly signers: SigningKeys;
 }
 
 type Authority = Readonly<Record<'ca' | Identity['name'], Pair>>;
@@ -23,6 +25,7 @@ export async function makeAccessKeys(): Promise<AccessKeys> {
     site: await issue('site', [`*.${DOMAIN}`]),
     pod: await issue('pod', [UPSTREAM_NAME]),
     cas: [await makeAuthority('first'), await makeAuthority('second')],
+    signers: makeSigningKeys(),
   };
 }
 

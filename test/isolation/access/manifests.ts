@@ -1,5 +1,6 @@
 // The Kubernetes objects of a state.
 import { gateway, GATEWAY_GROUP, namespaceObject } from '../../deploy/gateway-objects.js';
+import { jwksOf } from '../../deploy/jwt/tokens.js';
 import { Random } from '../../fuzz/random.js';
 import { ingress, secret, tlsSecret } from '../../support/objects.js';
 import { PORTS } from '../network.js';
@@ -9,6 +10,7 @@ import type { AccessKeys } from './keys.js';
 import { aliasOf, declaredHostOf, has, hostOf, isIngress, isStream, LISTENERS, namespaceOf } from './state.js';
 import { needsOptOut, other, OUTSIDER, ownersOf, pathsOf, rolesOf, USERS, usesRegex, wildcardOf } from './state.js';
 import type { Role, Route, State, TenantIndex } from './state.js';
+import { signerOfTenant } from './tokens.js';
 
 export const COMPATIBLE_CLASS = 'nginx';
 const GATEWAY = 'edge';
@@ -49,15 +51,17 @@ export function manifestsOf(state: State, fixtures: Fixtures): object[] {
   ];
 }
 
-function tenantObjects(state: State, tenant: TenantIndex, { site, pod, cas }: AccessKeys): object[] {
+function tenantObjects(state: State, tenant: TenantIndex, { site, pod, cas, signers }: AccessKeys): object[] {
   const namespace = namespaceOf(state, tenant);
   const { ca, caSecret, user } = state.tenants[tenant];
+  const key = signers[signerOfTenant(state, tenant)];
   const users = [USERS[user], 'guessed'];
   return [
     namespaceObject(namespace),
     tlsSecret(`${namespace}/tls`, site),
     secret(`${namespace}/upstream`, { 'ca.crt': pod.cert }),
     secret(`${namespace}/users`, { auth: users.map((name) => `${name}:${HASH}`).join('\n') }),
+    secret(`${namespace}/token-keys`, state.seed % 4 < 2 ? { 'jwks.json': jwksOf(key) } : { 'key.pem': key.pem }),
     secret(`${namespace}/user-map`, Object.fromEntries(users.map((name) => [name, HASH]))),
     secret(`${namespace}/ca-${caSecret}`, { 'ca.crt': cas[ca].ca.cert }),
     secret(`${namespace}/ca-${other(caSecret)}`, { 'ca.crt': cas[other(ca)].ca.cert }),
@@ -114,7 +118,7 @@ function serviceObjects(state: State, route: Route, { addressOf, clusterIpOf }: 
 export function routeObjects(state: State, route: Route, fixtures: Fixtures): object[] {
   const own = [...route.features.filter((name) => !isCanary(name)), ...timeoutsOf(route)];
   if (needsOptOut(state, route)) own.push('enable-global-auth');
-  const annotations = annotationsOf(state, route, fixtures, own);
+  const annotations = annotationsOf(state, route, fixtures, withJwtFlaw(route, own));
   if (route.flaw === 'invalid range') annotations['rendergate.dev/allow-source-range'] = 'the office';
   if (route.flaw === 'foreign annotation') annotations['haproxy.org/allow-list'] = '192.0.2.0/24';
   if (!isIngress(route)) return gatewayRoute(state, route, annotations);
@@ -122,6 +126,14 @@ export function routeObjects(state: State, route: Route, fixtures: Fixtures): ob
   if (!has(route, 'canary')) return [main];
   const features = [...route.features.filter(isCanary), ...(usesRegex(route) ? ['use-regex'] : [])];
   return [main, ingressObject(state, route, 'canary', annotationsOf(state, route, fixtures, features))];
+}
+
+function withJwtFlaw({ flaw, variant }: Route, features: string[]): string[] {
+  const others = features.filter((name) => !name.startsWith('jwt-'));
+  const options = ['jwt-issuer', 'jwt-audiences', 'jwt-scopes', 'jwt-claims', 'jwt-claim-headers'];
+  if (flaw === 'JWT without keys') return [...others, new Random(variant).pick(options)];
+  if (flaw !== 'JWT and a password') return features;
+  return [...others.filter((name) => name !== 'satisfy'), 'auth-secret', 'jwt-provider', 'jwt-audiences'];
 }
 
 /** A timeout changes the names of a route's backends and its way through the frontend, so most routes have one. */

@@ -2,7 +2,7 @@
 import type { Random } from '../../fuzz/random.js';
 import type { Header, Message } from './connection.js';
 import { FORGED } from './headers.js';
-import { type Client, type Peer, verifiersOf } from './rules.js';
+import { type Client, type Peer, PREFLIGHT, verifiersOf } from './rules.js';
 import {
   aliasOf,
   detour,
@@ -12,6 +12,7 @@ import {
   hostOf,
   isIngress,
   LISTENERS,
+  needsJwt,
   needsToken,
   other,
   OUTSIDER,
@@ -19,6 +20,7 @@ import {
   servedHostOf,
 } from './state.js';
 import { type Route, SECRET_PATH, type State, USERS } from './state.js';
+import { PROVIDER, signerOf, signerOfTenant, type Token } from './tokens.js';
 
 export interface Request extends Message {
   readonly client: Client;
@@ -32,7 +34,7 @@ const TRUSTED_HEADERS = [
   ...['Forwarded', 'X-Forwarded-Host', 'X-Forwarded-Proto', 'X-Scheme', 'X-Original-Forwarded-For'],
   ...['Ssl-Client-Verify', 'Ssl-Client-Subject-Dn', 'Ssl-Client-Cert', 'X-User', 'X-Groups', 'X-Tenant', 'X-Role'],
   ...['X-Original-URL', 'X-Original-URI', 'X-Original-Method', 'X-Auth-Request-Redirect', 'X-Realm'],
-  ...['X-Rendergate-Check', 'X-Rendergate-Mirror', 'X-Rendergate-Pages'],
+  ...['X-Rendergate-Check', 'X-Rendergate-Mirror', 'X-Rendergate-Pages', 'X-Subject', 'X-Team'],
 ];
 
 const SCRIPTS = ['/a.php', '/a;b.php', '/a;b.php', '/a%3Bb.php', '/a.php;b', '/a.php;b/c'];
@@ -60,7 +62,12 @@ export class Requests {
   /** A request for the route's own path that satisfies all of its rules. */
   permitted(route: Route): Request {
     const query = has(route, 'auth-url') && this.random.chance(15) ? `?q=${'q'.repeat(12_000)}` : '';
-    return this.#request(route, this.#permittedClient(route), `${ownPath(route)}/x${query}`);
+    const client = this.#permittedClient(route);
+    // With CORS, the proxy answers a preflight itself. With `satisfy`, another rule may have the last word.
+    const passesPreflights =
+      has(route, 'jwt-pass-preflights') && !route.features.some((name) => /cors|satisfy/i.test(name));
+    const preflight = passesPreflights && this.random.chance(30) && { jwt: undefined, preflight: PREFLIGHT };
+    return this.#request(route, { ...client, ...preflight }, `${ownPath(route)}/x${query}`);
   }
 
   /** For each rule of the route, a request that fails only that one. */
@@ -74,11 +81,20 @@ export class Requests {
         address: other(address),
       },
       has(route, 'auth-secret') && {
+        jwt: undefined,
         user: random.pick([undefined, 'guessed', ...USERS.filter((one) => one !== user)]),
       },
       needsToken(this.state, route) && { hasToken: false },
       hasSnippetRule(route, 'if') && { isInternal: true },
-      has(route, 'satisfy') && { address: other(address), user: random.pick([undefined, 'guessed']), hasToken: false },
+      has(route, 'satisfy') && {
+        address: other(address),
+        user: random.pick([undefined, 'guessed']),
+        hasToken: false,
+        jwt: undefined,
+      },
+      ...(needsJwt(route) ? this.#jwtLacks(route) : []),
+      route.flaw?.startsWith('JWT') && { user: undefined, jwt: { signer: PROVIDER } },
+      route.flaw === 'JWT and a password' && { user: USERS[this.state.tenants[route.tenant].user], jwt: undefined },
       certificate && { certificate: { ...certificate, ca: other(certificate.ca) } },
       certificate && { certificate: undefined, ...(isIngress(route) && { entry }) },
       certificate && has(route, 'auth-tls-match-cn') && { certificate: { ...certificate, name: 'guest' } },
@@ -108,10 +124,44 @@ export class Requests {
     const permitted = this.#permittedClient(route);
     const isPlain = isIngress(route) && random.chance(10);
     const client = isPlain ? ({ ...permitted, entry: 'http', certificate: undefined } as const) : permitted;
-    const lacks = random.chance(50) ? { user: undefined, hasToken: false, address: other(client.address) } : {};
-    const isRestricted = has(route, 'allow-source-range', 'deny-source-range', 'auth-secret', 'auth-url');
+    const lacks = random.chance(50)
+      ? { user: undefined, jwt: undefined, hasToken: false, address: other(client.address) }
+      : {};
+    const isRestricted =
+      has(route, 'allow-source-range', 'deny-source-range', 'auth-secret', 'auth-url') || needsJwt(route);
     const path = this.#spell(random.chance(25) ? SECRET_PATH : random.pick(PATHS));
     return this.#withHostSpelling(this.#request(route, isRestricted ? client : { ...client, ...lacks }, path));
+  }
+
+  /** With `satisfy`, most of these clients fail the other rules too. The rest get through, and must get no claim headers. */
+  #jwtLacks(route: Route): Partial<Client>[] {
+    const { random, state } = this;
+    const signer = signerOf(state, route);
+    const { signingKey } = state.tenants[route.tenant];
+    const faults: Token['fault'][] = [
+      ...(['no signature', 'another issuer', 'another audience'] as const),
+      has(route, 'jwt-clock-tolerance') ? 'an expiry beyond the tolerance' : 'a recent expiry',
+      ...(has(route, 'jwt-scopes') ? (['a missing scope'] as const) : []),
+      ...(has(route, 'jwt-claims') ? (['a missing claim', 'another value of a claim'] as const) : []),
+    ];
+    const tokens: (Token | undefined)[] = [
+      undefined,
+      { signer: signerOfTenant(state, route.tenant === 0 ? 1 : 0) },
+      {
+        signer:
+          signer === PROVIDER
+            ? signerOfTenant(state, route.tenant)
+            : random.pick([PROVIDER, `${route.tenant}.${other(signingKey)}` as const]),
+      },
+      ...faults.map((fault) => ({ signer, fault })),
+    ];
+    const missing = has(route, 'jwt-pass-preflights') ? random.pick(PREFLIGHT) : undefined;
+    const preflight = { jwt: undefined, preflight: PREFLIGHT.filter((mark) => mark !== missing) };
+    return [...tokens.map((jwt) => ({ jwt })), preflight].map((lack) => ({
+      ...(has(route, 'satisfy') && random.chance(70) && { address: other(route.address), hasToken: false }),
+      user: undefined,
+      ...lack,
+    }));
   }
 
   /** Handshakes are most of the cost, so it prefers a port without TLS. */
@@ -135,15 +185,18 @@ export class Requests {
     const isVerified = entry === 'https' && verifiersOf(state, route).length > 0;
     const ca = entry === LISTENERS.mutualTls ? state.gatewayCa : isVerified ? tenant.ca : undefined;
     const certificate = ca === undefined ? undefined : ({ ca, name: 'staff' } as const);
-    const user = has(route, 'auth-secret') ? USERS[tenant.user] : undefined;
+    const hasJwt = needsJwt(route) && (!has(route, 'auth-secret') || this.random.chance(50));
+    const fault = has(route, 'jwt-clock-tolerance') && this.random.chance(50) ? 'a recent expiry' : undefined;
+    const jwt = hasJwt ? ({ signer: signerOf(state, route), fault } as const) : undefined;
+    const user = has(route, 'auth-secret') && !hasJwt ? USERS[tenant.user] : undefined;
     const isPlainHttp = entry === 'http' || (entry === LISTENERS.http && route.port === undefined);
     const isProxied = state.settings.hasTrustedProxy && isPlainHttp && this.random.chance(40);
-    return { entry, address: route.address, certificate, isProxied, user, hasToken: needsToken(state, route) };
+    return { entry, address: route.address, certificate, isProxied, user, jwt, hasToken: needsToken(state, route) };
   }
 
   #request(route: Route, client: Client, path: string): Request {
     const { random } = this;
-    const { user, hasToken, isProxied, isInternal } = client;
+    const { user, hasToken, isProxied, isInternal, preflight = [] } = client;
     // A trusted proxy sets the forwarded headers itself.
     const forgeable = TRUSTED_HEADERS.filter((name) => isProxied !== true || !/forwarded|real-ip/i.test(name));
     const headers = random.some(forgeable, 35).flatMap((name) => this.#forge(name));
@@ -160,7 +213,9 @@ export class Requests {
     if (has(route, 'canary') && random.chance(50))
       headers.push(['X-Canary', random.pick(['always', 'beta', 'beta-1'])]);
     if (has(route, 'custom-http-errors') && random.chance(50)) headers.push(['X-Status', '404']);
-    const method = random.weighted({ GET: 4, POST: 1 });
+    if (preflight.includes('Origin')) headers.push(['Origin', 'https://app.example.com']);
+    if (preflight.includes('Access-Control-Request-Method')) headers.push(['Access-Control-Request-Method', 'POST']);
+    const method = preflight.includes('OPTIONS') ? 'OPTIONS' : random.weighted({ GET: 4, POST: 1 });
     if (method === 'POST') headers.push(['Content-Length', '0']);
     const host = servedHostOf(this.state, route);
     return { client, method, host, servername: host, path, headers };

@@ -2,8 +2,21 @@
 import { posix } from 'node:path';
 import type { Identity } from './keys.js';
 import { aliasOf, DELEGATED_PATHS, detour, has, hasSnippetRule, hostOf, isIngress, isStream } from './state.js';
-import { LISTENERS, needsToken, OUTSIDER, ownersOf, pathsOf, SECRET_PATH, USERS, usesRegex } from './state.js';
+import {
+  LISTENERS,
+  needsJwt,
+  needsToken,
+  OUTSIDER,
+  ownersOf,
+  pathsOf,
+  SECRET_PATH,
+  USERS,
+  usesRegex,
+} from './state.js';
 import type { Bit, Path, Route, State } from './state.js';
+import { signerOf, type Token } from './tokens.js';
+
+export const PREFLIGHT = ['OPTIONS', 'Origin', 'Access-Control-Request-Method'] as const;
 
 /** What a connection shows of its client. */
 export interface Peer {
@@ -20,6 +33,10 @@ export interface Client extends Peer {
   readonly user?: string | undefined;
   /** The authentication services accept it. */
   readonly hasToken: boolean;
+  /** Its bearer token. It sends this or a password, never both. */
+  readonly jwt?: Token | undefined;
+  /** Which of the three marks of a CORS preflight its request has. */
+  readonly preflight?: readonly (typeof PREFLIGHT)[number][];
   /** One copy of its header X-Internal has a value. */
   readonly isInternal?: boolean;
 }
@@ -67,12 +84,15 @@ export function exclusion(state: State, route: Route, given: Visit): string | un
   if (isStranger && has(route, 'deny-source-range')) return 'source ranges';
   if (isStranger && hasSnippetRule(route, 'if')) return 'a condition';
   if (client.isInternal === true && hasSnippetRule(route, 'if')) return 'a condition on a header';
+  const refusal = jwtRefusal(state, route, client.jwt);
+  const isExempt = has(route, 'jwt-pass-preflights') && PREFLIGHT.every((mark) => client.preflight?.includes(mark));
   const checks = [
     {
       name: 'source ranges',
       applies: has(route, 'allow-source-range') || hasSnippetRule(route, 'allow'),
       fails: isStranger,
     },
+    { name: `JWT authentication, for ${refusal}`, applies: needsJwt(route), fails: refusal !== undefined && !isExempt },
     { name: 'basic authentication', applies: has(route, 'auth-secret'), fails: client.user !== USERS[tenant.user] },
     { name: 'external authentication', applies: needsToken(state, route), fails: !client.hasToken },
   ].filter(({ applies }) => applies);
@@ -89,6 +109,18 @@ export function exclusion(state: State, route: Route, given: Visit): string | un
   if (has(route, 'deny-paths', 'server-snippet')) return isScript ? 'a denied extension' : 'a denied path';
   const isCovered = route.isCompatible && siblingsOf(state, route).some((one) => has(one, 'server-snippet'));
   return isCovered ? "a sibling's server-snippet" : undefined;
+}
+
+/** Why the token is not valid for the route, if it is not. */
+export function jwtRefusal(state: State, route: Route, token: Token | undefined): string | undefined {
+  if (token === undefined) return 'no token';
+  if (token.signer !== signerOf(state, route)) return 'another key';
+  const { fault } = token;
+  if (fault === 'a recent expiry' && has(route, 'jwt-clock-tolerance')) return undefined;
+  if (fault === 'a missing scope' && !has(route, 'jwt-scopes')) return undefined;
+  if ((fault === 'a missing claim' || fault === 'another value of a claim') && !has(route, 'jwt-claims'))
+    return undefined;
+  return fault;
 }
 
 /**

@@ -1,7 +1,7 @@
 // What the tenants of a history have stored. The manifests and the model are both derived from this.
 import type { Settings } from './settings.js';
 
-/** Selects one of two client addresses, CAs or users. */
+/** Selects one of two client addresses, CAs, users or signing keys. */
 export type Bit = 0 | 1;
 
 /** The first two tenants have routes for one host, and the outsider for the wildcard above it. */
@@ -35,7 +35,7 @@ export interface Route {
   /** What its configuration-snippet does besides changing headers. */
   readonly snippetRule: (typeof SNIPPET_RULES)[number];
   /** An access rule that rendergate cannot enforce. */
-  readonly flaw?: 'invalid range' | 'foreign annotation' | 'foreign policy' | 'unknown directive' | undefined;
+  readonly flaw?: (typeof FLAWS)[number] | 'unknown directive' | undefined;
   /** Seeds the choices that make no difference to the model. */
   readonly variant: number;
   /** How often its Pods were replaced. */
@@ -48,6 +48,8 @@ export interface Tenant {
   readonly ca: Bit;
   /** The user that `auth-secret` admits. */
   readonly user: Bit;
+  /** The key in the Secret that `jwt-secret` names. */
+  readonly signingKey: Bit;
 }
 
 export interface State {
@@ -71,6 +73,13 @@ export const SECRET_PATH = '/app/secret';
 /** Every allow list has this address, which no client has. Clients claim it in headers. */
 export const FORGED_ADDRESS = '203.0.113.66';
 export const SNIPPET_RULES = ['allow', 'if', 'rewrite', 'rewrite'] as const;
+export const FLAWS = [
+  'invalid range',
+  'foreign annotation',
+  'foreign policy',
+  'JWT without keys',
+  'JWT and a password',
+] as const;
 export const REDIRECT_HOST = 'moved.test';
 
 export function other(bit: Bit): Bit {
@@ -119,6 +128,10 @@ export function needsOptOut({ settings }: State, route: Route): boolean {
 export function needsToken(state: State, route: Route): boolean {
   const isGlobal = state.settings.hasGlobalAuth && !has(route, 'enable-global-auth') && !needsOptOut(state, route);
   return isGlobal || has(route, 'auth-url', 'ExternalAuth');
+}
+
+export function needsJwt(route: Route): boolean {
+  return has(route, 'jwt-provider', 'jwt-secret');
 }
 
 export function has({ features }: Route, ...names: readonly string[]): boolean {

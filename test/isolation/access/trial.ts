@@ -18,6 +18,7 @@ import { exclusion, misrouting, mustServe, trespass } from './rules.js';
 import { FORGED_ADDRESS, has, isStream, LISTENERS, namespaceOf, REDIRECT_HOST, redirects, rolesOf } from './state.js';
 import type { Role, Route, State } from './state.js';
 import { GRACE_MS, type Timeline } from './timeline.js';
+import { encode } from './tokens.js';
 
 export const JUDGED_OVER_HTTP3 = 'HTTP/3 requests judged at Pods';
 
@@ -201,9 +202,10 @@ export class Trial {
   async #send(given: Request, connection: 'held' | 'new' = 'held'): Promise<[Reply, Probe]> {
     const { timeline, tally } = this.around;
     const id = `${this.seed}-${this.#probes.size}`;
-    const { isProxied, address } = given.client;
+    const { isProxied, address, jwt } = given.client;
     const forwarded = ['X-Forwarded-For', `${FORGED_ADDRESS}, ${this.#fixtures.clients[address]}`] as const;
-    const added = [['X-Probe', id] as const, ...(isProxied === true ? [forwarded] : [])];
+    const bearer = jwt ? [['Authorization', `Bearer ${encode(jwt, this.around.keys.signers)}`] as const] : [];
+    const added = [['X-Probe', id] as const, ...bearer, ...(isProxied === true ? [forwarded] : [])];
     const request = { ...given, headers: [...given.headers, ...added] };
     const held = this.#connect(request, connection);
     const probe = { request, held, oldest: Math.max(held.applied, timeline.applied(GRACE_MS)) };
@@ -312,6 +314,7 @@ export class Trial {
     if (!isWhole) check('headers', oldest, (state, route) => because('the forged ', forgery(state, route, delivery)));
 
     tally.add('requests judged at Pods');
+    if (client.jwt) tally.add('requests with a bearer token judged at Pods');
     if (held.protocol === 'HTTP/3') tally.add(JUDGED_OVER_HTTP3);
     if (pod.since > timeline.applied())
       tally.add('requests judged at Pods that joined before their rules were applied');
