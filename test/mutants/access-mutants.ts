@@ -8,6 +8,7 @@ export interface AccessMutant extends Mutant {
 const SHIPPED = 'deploy/haproxy';
 const HEADERS = `${SHIPPED}/backend/trusted-headers.ts`;
 const OWNERSHIP = `${SHIPPED}/features/host-ownership`;
+const JWT = `${SHIPPED}/features/jwt`;
 const REMOVED = `${SHIPPED}/policy/removed-headers.ts`;
 
 /** A server without an address and port gets those that the client connected to. */
@@ -17,7 +18,7 @@ const PUBLIC_HANDOVER: Edit = {
   replace: 'return text`  server ${name} 0.0.0.0${tls}`;',
 };
 
-/** Each mutant reverts one fix that makes access rules hold where features meet. */
+/** Each mutant reverts one fix, or removes one check, that makes access rules hold where features meet. */
 export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   {
     what: 'access: sockets: an old worker hands a request to a port that has become a TLS or TCP listener',
@@ -176,5 +177,99 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'return uri !== undefined &&',
     replace: 'return false &&',
     message: /"status":(414|500)/,
+  },
+  {
+    what: 'access: jwt: a signature need not verify',
+    file: `${JWT}/backend-jwt.eta`,
+    find: '{ var(req.jwt_result) -m int 1 }',
+    replace: '{ var(req.jwt_result) -m found }',
+    message: /JWT authentication, for another key/,
+  },
+  {
+    what: 'access: jwt: a token with the algorithm none needs no signature',
+    file: `${JWT}/backend-jwt.eta`,
+    find: '  # jwt_verify returns',
+    replace:
+      '  http-request set-var(req.jwt_result) int(1) if { var(req.jwt_alg) -m str none }\n  # jwt_verify returns',
+    also: [{ file: `${JWT}/backend-jwt.eta`, find: "+$' }", replace: "*$' }" }],
+    message: /JWT authentication, for no signature/,
+  },
+  {
+    what: 'access: jwt: the audience is not checked',
+    file: `${JWT}/jwt.lua`,
+    find: 'if not has_audience(claims, policy.audiences) then',
+    replace: 'if false then',
+    message: /for another audience/,
+  },
+  {
+    what: 'access: jwt: the issuer is not checked',
+    file: `${JWT}/jwt.lua`,
+    find: 'claims.iss ~= policy.issuer',
+    replace: 'false',
+    message: /for another issuer/,
+  },
+  {
+    what: 'access: jwt: the expiry is not checked',
+    file: `${JWT}/jwt.lua`,
+    find: 'expiry <= now - policy.tolerance',
+    replace: 'false',
+    message: /for (a recent|an) expiry/,
+  },
+  {
+    what: 'access: jwt: scopes are not checked',
+    file: `${JWT}/jwt.lua`,
+    find: 'if not has_scopes(claims, policy.scopes) then',
+    replace: 'if false then',
+    message: /for a missing scope/,
+    seed: 41,
+  },
+  {
+    what: 'access: jwt: the value of a claim is not checked',
+    file: `${JWT}/jwt.lua`,
+    find: 'not has_any(value, required.values)',
+    replace: 'false',
+    message: /for another value of a claim/,
+    seed: 12,
+  },
+  {
+    what: 'access: jwt: every OPTIONS request with an Origin counts as a preflight',
+    file: `${JWT}/backend-jwt.eta`,
+    find: ' { req.fhdr(access-control-request-method) -m found }',
+    replace: '',
+    message: /JWT authentication, for no token/,
+    seed: 11,
+  },
+  {
+    what: 'access: jwt: namespaces share the keys of Secrets with one name',
+    file: `${JWT}/trust.ts`,
+    find: '[renderSubject.namespace, jwtSecret,',
+    replace: '[jwtSecret,',
+    message: /JWT authentication, for another key/,
+    seed: 5,
+  },
+  {
+    what: 'access: jwt: an option without keys leaves the route open',
+    file: `${JWT}/trust.ts`,
+    find: 'OPTIONS.some((option)',
+    replace: 'OPTIONS.slice(0, 2).some((option)',
+    message: /a rule that cannot be enforced/,
+    seed: 2,
+  },
+  {
+    what: "access: jwt: the client's claim header is kept",
+    file: `${JWT}/backend-jwt.eta`,
+    find: '  http-request del-header <%= name %>\n',
+    replace: '',
+    also: [{ file: `${JWT}/feature.ts`, find: ', verifiedHeaders: jwt.headers.map(({ name }) => name)', replace: '' }],
+    message: /forged x-(subject|team)/,
+    seed: 5,
+  },
+  {
+    what: 'access: jwt: a copy of a claim header with underscores is kept',
+    file: `${JWT}/feature.ts`,
+    find: ', verifiedHeaders: jwt.headers.map(({ name }) => name)',
+    replace: '',
+    message: /forged x_(subject|team)/,
+    seed: 17,
   },
 ];

@@ -191,7 +191,7 @@ class Author {
     return { ...route, snippetRule: new Random(route.variant).pick(SNIPPET_RULES) };
   }
 
-  /** An Ingress without rules that depends on those of others. Chance gives this once in hundreds of histories. */
+  /** An Ingress that depends on the rules of others, or has a rare flaw. Chance gives this once in hundreds of histories. */
   #rareSiblings(): Route[] {
     const ingress = (tenant: Bit, value: string, ...features: string[]): Route => ({
       ...this.#newRoute({ kind: 'Ingress' }, true),
@@ -200,6 +200,14 @@ class Author {
     const { seed, tenants } = this.#state;
     if (seed % 14 === 4)
       return [{ ...ingress(0, '/pub', 'server-snippet'), flaw: 'unknown directive' }, ingress(0, '/app')];
+    if (seed % 14 === 2)
+      return [
+        {
+          ...ingress(0, '/pub'),
+          isCompatible: false,
+          flaw: seed % 28 === 2 ? 'JWT without keys' : 'JWT and a password',
+        },
+      ];
     if (seed % 14 !== 9) return [];
     this.#state = { ...this.#state, tenants: [tenants[0], { ...tenants[1], ca: other(tenants[0].ca) }, tenants[2]] };
     return [ingress(1, '/pub', 'auth-tls-secret'), ingress(0, '/', 'auth-tls-secret'), ingress(0, '/app')];
