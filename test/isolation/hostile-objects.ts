@@ -1,13 +1,14 @@
 // Generates objects of the hostile tenant. They fit the API's schema; nothing else restricts them, except that every
 // address that HAProxy could connect to is on loopback.
+import { createPublicKey } from 'node:crypto';
 import { gateway, httpRoute, referenceGrant } from '../deploy/gateway-objects.js';
 import { ingress, secret, tlsSecret } from '../support/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { annotations, mutate } from './hostile-values.js';
-import { type Keys, unusableCas, unusablePairs } from './keys.js';
+import { damaged, type Keys, unusableCas, unusablePairs } from './keys.js';
 import { HOSTILE_LISTENERS } from './model.js';
-import { type Network, PORTS } from './network.js';
-import { annotated, endpointSlice, HOSTILE, PATH, service, SHARED_GATEWAY, times } from './objects.js';
+import { type Network, PORTS, ZONES } from './network.js';
+import { annotated, endpointSlice, HOSTILE, PATH, service, SHARED_GATEWAY, times, withHints } from './objects.js';
 
 const NAMES = ['a', 'b', 'c', 'www', 'shared', 'a.b', `${'n'.repeat(60)}.`.repeat(4) + 'n'.repeat(9)];
 const SERVICES = ['app', 'app', 'app', 'other', 'web'];
@@ -20,6 +21,7 @@ const HOSTS = [
   ...['www', 'admin', 'api', 'canary', 'old', 'gw', 'partners', '*'].map((label) => `${label}.shop.test`),
   '*.blog.test',
 ];
+const HINTED_ZONES = [ZONES.own, ZONES.own, 'www.shop.test', `:blog:v1:80:${ZONES.own}`, 'z'.repeat(63)];
 const HEADERS = ['X-Tenant', 'Host', 'Cookie', 'Content-Length', 'X-Forwarded-For', "!#$%&'*+-.^_`|~", 'h'.repeat(256)];
 
 export class HostileObjects {
@@ -130,6 +132,7 @@ export class HostileObjects {
       ...ca,
       ...this.#maybe(30, { 'tls.crt': cert, 'tls.key': key }),
       ...this.#maybe(70, { auth: mutate(random, 'user:$1$abcdefgh$G//4keteveJp0qb8z2DxG/') }),
+      ...this.#maybe(70, this.#tokenKeys()),
     });
   }
 
@@ -141,20 +144,44 @@ export class HostileObjects {
     };
     const externalName = random.pick(['external.test', 'external.test.', 'localhost', this.network.proxy]);
     const type = this.#maybe(40, { type: 'ExternalName', externalName });
-    return service(`${HOSTILE}/${random.pick(SERVICES)}`, { ports: [port], ...type });
+    const distribution = this.#maybe(50, { trafficDistribution: this.#text('PreferSameZone', 256) });
+    return service(`${HOSTILE}/${random.pick(SERVICES)}`, { ports: [port], ...type, ...distribution });
   }
 
   /** Its endpoints include addresses that innocent Pods had. */
   slice(name = this.random.pick(SERVICES)): object {
     const { random, network } = this;
     const unused = times(1 + random.int(3), () => network.unusedAddress(random.int(10_000)));
-    return endpointSlice(`${HOSTILE}/${name}`, [...unused, ...network.reuseAddresses()]);
+    const slice = endpointSlice(`${HOSTILE}/${name}`, [...unused, ...network.reuseAddresses()]);
+    if (random.chance(40)) return slice;
+    // The number of reused addresses depends on timing, so it must not decide how many numbers are drawn.
+    const zones = this.#list(8, () => this.#text(random.pick(HINTED_ZONES), 4_096));
+    return withHints(slice, () => zones);
   }
 
   grant(): object {
     const { random } = this;
     const from = { kind: random.pick(['Gateway', 'HTTPRoute']), namespace: random.pick(['edge', 'shop']) };
     return referenceGrant(HOSTILE, 'edge', from, { kind: random.pick(['Secret', 'Service']) });
+  }
+
+  /** The data of a Secret for `jwt-secret`. */
+  #tokenKeys(): Record<string, string> {
+    const { random, keys } = this;
+    const key = createPublicKey(random.pick([keys.hostile, keys.hostile, keys.weak]).cert);
+    const pem = String(key.export({ type: 'spki', format: 'pem' }));
+    const jwk = (): object => ({
+      ...key.export({ format: 'jwk' }),
+      kid: this.#text('current', 512),
+      ...this.#maybe(30, { [random.pick(['alg', 'kty', 'crv', 'x', 'n', 'e', 'd'])]: this.#text('PS256', 512) }),
+    });
+    const jwks = JSON.stringify({ keys: times(random.pick([1, 1, 2, 32, 33]), jwk) });
+    return random.pick([
+      { 'jwks.json': jwks },
+      { 'jwks.json': this.#text(jwks, 500_000) },
+      { 'key.pem': this.#text(pem, 500_000) },
+      { 'key.pem': random.pick([damaged(pem), pem + damaged(pem), keys.hostile.key, keys.expired.cert]) },
+    ]);
   }
 
   #match(): object {

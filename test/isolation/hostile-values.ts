@@ -75,7 +75,18 @@ export function annotations(random: Random, secrets: readonly string[]): Annotat
     const value = namesSecret({ name: name ?? '' }) ? random.pick(secrets) : mutate(random, sample);
     return [isNginx ? random.pick(nginxNames) : `rendergate.dev/${name}`, value];
   });
-  return Object.fromEntries(entries);
+  return Object.fromEntries([...(random.chance(12) ? jwtRule(random) : []), ...entries]);
+}
+
+/** Each of these annotations alone only closes its object, so no value would reach HAProxy. */
+function jwtRule(random: Random): [string, string][] {
+  const rows = ROWS.filter(({ name = '' }) => /^jwt-(?!provider|secret)/.test(name));
+  const chosen = rows.filter(({ name = '' }) => /issuer|audiences/.test(name) || random.chance(40));
+  const options = chosen.map(({ name, example = '' }): [string, string] => [
+    `rendergate.dev/${name}`,
+    mutate(random, example),
+  ]);
+  return [['rendergate.dev/jwt-secret', random.pick(['data', 'data', 'tls'])], ...options];
 }
 
 function namesSecret({ name }: AnnotationRow): boolean {

@@ -8,7 +8,7 @@ import { killGroup } from '../../src/check/run-program.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { GATEWAY_PORTS, type Network, PORTS } from './network.js';
+import { GATEWAY_PORTS, type Network, PORTS, ZONES } from './network.js';
 import { type Manifest, SHARED_GATEWAY } from './objects.js';
 import { Store } from './store.js';
 import { Violation } from './violation.js';
@@ -112,6 +112,7 @@ export class Installation {
     this.#haproxy = spawn('sh', [script, this.#output, this.#socket, findHaproxy() ?? 'haproxy'], {
       stdio: ['ignore', 'ignore', 'pipe'],
       detached: true,
+      env: { ...process.env, RENDERGATE_ZONE: ZONES.own },
     });
     this.#haproxy.stderr?.on('data', (data) => (this.#haproxyLog = (this.#haproxyLog + data).slice(-2_000)));
     await this.settled();

@@ -2,12 +2,17 @@
 import { backendRef, gateway, gatewayClass, namespaceObject, referenceGrant } from '../deploy/gateway-objects.js';
 import { ingressClass, secret, tlsSecret } from '../support/objects.js';
 import { type Keys, UPSTREAM_NAME } from './keys.js';
-import { type Pod, PORTS } from './network.js';
-import { endpointSlice, HOSTILE, route, service, SHARED_GATEWAY, site, times, withTerminating } from './objects.js';
+import { type Pod, PORTS, ZONES } from './network.js';
+import { endpointSlice, HOSTILE, route, SAME_ZONE, service, SHARED_GATEWAY, site, times } from './objects.js';
+import { withHints, withTerminating } from './objects.js';
 
 /** Services with Pods. `marker` gets a new Pod with every change, which shows when the change is published. */
 export const SERVICES = ['shop/web', 'shop/next', 'shop/api', 'blog/v1', 'blog/v2', 'marker/web'] as const;
 export type ServiceName = (typeof SERVICES)[number];
+
+/** These prefer the proxy's zone. As their Pods are replaced, all, some or none of them are in it, or one has no hint. */
+const ZONAL_SERVICES: readonly ServiceName[] = ['shop/next', 'shop/api', 'blog/v1'];
+const HINTS = [[ZONES.own], [ZONES.other], [ZONES.own], [ZONES.other, ZONES.own], []];
 
 /** The shared Gateway has a listener for each of these Secrets of the hostile tenant. */
 export const HOSTILE_LISTENERS = ['evil-0', 'evil-1', 'evil-2'] as const;
@@ -149,13 +154,17 @@ export function objectsOf(state: State, fixtures: Fixtures): object[] {
     ...['edge', 'shop', 'blog', 'marker', HOSTILE].map((name) =>
       namespaceObject(name, { 'kubernetes.io/metadata.name': name }),
     ),
-    ...SERVICES.map((name) => service(name)),
+    ...SERVICES.map((name) => service(name, ZONAL_SERVICES.includes(name) ? SAME_ZONE : {})),
     ...edge(state, fixtures),
     ...shop(state, fixtures),
     ...blog(state, fixtures),
     site('marker/web', 'marker.test', 'web'),
-    ...SERVICES.map(sliceOf),
+    ...SERVICES.map((name) => (ZONAL_SERVICES.includes(name) ? withHints(sliceOf(name), hintsOf) : sliceOf(name))),
   ];
+}
+
+function hintsOf(address: string): string[] {
+  return HINTS[Number(address.split('.')[3]) % HINTS.length] ?? [];
 }
 
 function edge({ gatewayRevision }: State, { keys, listeners }: Fixtures): object[] {

@@ -11,6 +11,9 @@ import { type DnsServer, startDnsServer } from '../support/dns-server.js';
 export const PORTS = { http: 32_080, https: 32_443, status: 32_404, pod: 32_100, tlsPod: 32_101 } as const;
 export const GATEWAY_PORTS = { min: 30_000, max: 31_999 } as const;
 
+/** The zone of the proxy, and another one. */
+export const ZONES = { own: 'zone-a', other: 'zone-b' } as const;
+
 /** How long a connection that was open before a rollout may still reach the old Pods. */
 export const DRAIN_MS = 10_000;
 

@@ -19,6 +19,9 @@ export const PATH = '/app';
 export const HOSTILE = 'evil';
 export const SHARED_GATEWAY = { namespace: 'edge', name: 'shared' } as const;
 
+/** The part of a Service's spec that asks for hints. */
+export const SAME_ZONE = { trafficDistribution: 'PreferSameZone' } as const;
+
 export function keyOf(object: object): string {
   const { kind, metadata } = object as Manifest;
   return `${kind} ${metadata.namespace ?? ''}/${metadata.name}`;
@@ -58,6 +61,15 @@ export function withTerminating(slice: object, addresses: readonly string[]): ob
   const conditions = { ready: false, serving: true, terminating: true };
   const added = addresses.map((address) => ({ addresses: [address], conditions }));
   return { ...slice, endpoints: [...(slice as { endpoints: object[] }).endpoints, ...added] };
+}
+
+/** Hints each endpoint for the zones of its address. One without zones gets no hint. */
+export function withHints(slice: object, zonesOf: (address: string) => readonly string[]): object {
+  const endpoints = (slice as { endpoints: { addresses: [string] }[] }).endpoints.map((endpoint) => {
+    const forZones = zonesOf(endpoint.addresses[0]).map((name) => ({ name }));
+    return forZones.length === 0 ? endpoint : { ...endpoint, zone: forZones[0]?.name, hints: { forZones } };
+  });
+  return { ...slice, endpoints };
 }
 
 /** An Ingress that sends `PATH` of one host to a Service. The annotations have no prefix. */

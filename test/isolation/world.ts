@@ -29,6 +29,8 @@ const CHECK_BOUNDS = {
 
 const REVIEWED = /^(Ingress|Service|Gateway|HTTPRoute|ReferenceGrant)$/;
 
+const SETTINGS: Settings = { zoneAwareRouting: true };
+
 export interface WorldOptions extends InstallationOptions {
   readonly listeners: number;
   readonly keys: Keys;
@@ -77,6 +79,7 @@ export class World {
   ) {
     this.keys = options.keys;
     this.installation = new Installation(options, network, RELOAD_INTERVAL_SECONDS);
+    this.installation.configure(SETTINGS);
     this.traffic = new Traffic(network, options.keys);
     this.#idleClients = new IdleClients(this.traffic);
   }
@@ -183,7 +186,7 @@ export class World {
   /** Changes the operator's settings. The checks that try them do not count against the next change. */
   async configure(settings: Settings, tried: () => Promise<void>): Promise<void> {
     this.trace.push(`  configure ${JSON.stringify(settings)}`);
-    this.installation.configure(settings);
+    this.installation.configure({ ...SETTINGS, ...settings });
     await this.operate(async () => {
       await tried();
       this.#counters = await this.installation.settled();

@@ -91,7 +91,7 @@ export class Batch {
 
   async #start(): Promise<void> {
     const { installation, network } = this;
-    const { hasOwnership, hasGlobalAuth, hasTrustedProxy, hasHttp3, others } = this.#trials[0]?.state
+    const { hasOwnership, hasGlobalAuth, hasTrustedProxy, hasHttp3, hasZones, others } = this.#trials[0]?.state
       .settings as Settings;
     const grants = Object.fromEntries(this.#trials.flatMap(({ state }) => grantsOf(state)));
     const jwksUri = `http://127.0.0.1:${(this.provider.address() as AddressInfo).port}/keys`;
@@ -101,6 +101,7 @@ export class Batch {
       ...(hasGlobalAuth && { externalAuth: { global: { url: await this.#startAuthService(), timeout: '30s' } } }),
       ...(hasTrustedProxy && { trustedProxies: [network.frontProxy] }),
       ...(hasHttp3 && canTestHttp3() && { http3: { enabled: true } }),
+      ...(hasZones && { zoneAwareRouting: true }),
       jwtProviders: { [PROVIDER]: { issuer: ISSUER, jwksUri } },
       configBackend: true,
       global: { maxconn: 500 + 50 * this.#trials.length },

@@ -71,9 +71,12 @@ describe('the generator of the access scenario', () => {
     expect(rows.map(({ name }) => name).filter((name) => !used.has(name))).toEqual([]);
   });
 
-  it.each(['hasOwnership', 'hasGlobalAuth', 'hasTrustedProxy'])('has %s in half of the default seeds', (setting) => {
-    expect(states.filter(({ settings }) => settings[setting])).toHaveLength(BLOCK / 2);
-  });
+  it.each(['hasOwnership', 'hasGlobalAuth', 'hasTrustedProxy', 'hasZones'])(
+    'has %s in half of the default seeds',
+    (setting) => {
+      expect(states.filter(({ settings }) => settings[setting])).toHaveLength(BLOCK / 2);
+    },
+  );
 
   it('makes the same history from the same seed', () => {
     expect(historyOf(7, 2)).toEqual(historyOf(7, 2));

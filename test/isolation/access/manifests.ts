@@ -3,8 +3,8 @@ import { gateway, GATEWAY_GROUP, namespaceObject } from '../../deploy/gateway-ob
 import { jwksOf } from '../../deploy/jwt/tokens.js';
 import { Random } from '../../fuzz/random.js';
 import { ingress, secret, tlsSecret } from '../../support/objects.js';
-import { PORTS } from '../network.js';
-import { annotated, type Annotations, endpointSlice, service } from '../objects.js';
+import { PORTS, ZONES } from '../network.js';
+import { annotated, type Annotations, endpointSlice, SAME_ZONE, service, withHints } from '../objects.js';
 import { ANNOTATION_VALUES, type Context, FILTER_SETTINGS, ROWS } from './features.js';
 import type { AccessKeys } from './keys.js';
 import { aliasOf, declaredHostOf, has, hostOf, isIngress, isStream, LISTENERS, namespaceOf } from './state.js';
@@ -110,7 +110,11 @@ function serviceObjects(state: State, route: Route, { addressOf, clusterIpOf }: 
     const title = `${namespaceOf(state, route.tenant)}/${route.name}-${role}`;
     const clusterIP = clusterIpOf(route, role);
     const ports = [{ name: 'http', port: PORTS.pod }];
-    return [service(title, { ports, clusterIP }), endpointSlice(title, [addressOf(route, role)])];
+    const slice = endpointSlice(title, [addressOf(route, role)]);
+    if (route.variant % 4 === 0) return [service(title, { ports, clusterIP }), slice];
+    // New Pods can be in another zone than those that they replace.
+    const zone = new Random(route.variant + route.rollouts).chance(70) ? ZONES.own : ZONES.other;
+    return [service(title, { ports, clusterIP, ...SAME_ZONE }), withHints(slice, () => [zone])];
   });
 }
 

@@ -7,6 +7,8 @@ export interface Settings {
   readonly hasTrustedProxy: boolean;
   /** Applies only where HAProxy has QUIC. */
   readonly hasHttp3: boolean;
+  /** Makes no difference to the model. */
+  readonly hasZones: boolean;
   /** Entries of `extraContext` that make no difference to the model. */
   readonly others: Readonly<Record<string, unknown>>;
 }
@@ -38,5 +40,6 @@ export function settingsOf(seed: number): Settings {
     hasTrustedProxy: isOn(),
     others: Object.fromEntries(Object.entries(OTHERS).filter(isOn)),
     hasHttp3: isOn(),
+    hasZones: isOn(),
   };
 }
