@@ -24,6 +24,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     what: 'access: sockets: an old worker hands a request to a port that has become a TLS or TCP listener',
     ...PUBLIC_HANDOVER,
     message: /its route did not exist/,
+    seed: 13,
   },
   {
     what: 'access: sockets: a handover key travels on the public port',
@@ -33,7 +34,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       '  http-request set-header x-rendergate-key secret if { var(txn.handover) -m found }\n  http-request allow if',
     also: [PUBLIC_HANDOVER],
     message: /the header x-rendergate-key/,
-    seed: 47,
+    seed: 132,
   },
   {
     what: "access: sockets: a change of passthrough redirects other hosts' idle connections",
@@ -44,7 +45,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https', 'http')", replace: "'inner', 'http')" },
     ],
     message: /"status":307/,
-    seed: 73,
+    seed: 92,
   },
   {
     what: 'access: reloads: a new Pod is served before its rules',
@@ -52,7 +53,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'heldBackends(this.state)',
     replace: 'new Set()',
     message: /#[1-9] got a request that is excluded/,
-    seed: 26,
+    seed: 43,
   },
   {
     what: 'access: reloads: open connections outlast a change of the client CA',
@@ -67,7 +68,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: "'regex-host', `${namespaceOf(rank)} ${host}`)",
     replace: "'regex-host', host)",
     message: /none of its paths matches|the path belongs to/,
-    seed: 40,
+    seed: 56,
   },
   {
     what: 'access: paths: a route ignores case and its denial does not',
@@ -75,7 +76,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'withRouteCase(responses, expressions.length > 0)',
     replace: 'responses',
     message: /a denied path|a fixed response/,
-    seed: 63,
+    seed: 83,
   },
   {
     what: 'access: paths: a server-snippet that is not understood leaves its siblings open',
@@ -83,6 +84,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'return isRejected ?',
     replace: 'return false ?',
     message: /a sibling's server-snippet/,
+    seed: 4,
   },
   {
     what: "access: paths: another namespace's client CA replaces an inherited one",
@@ -90,6 +92,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'ruleOf(instance, own.policy,',
     replace: 'ruleOf(instance, requested.policy,',
     message: /inherited client certificates/,
+    seed: 23,
   },
   {
     what: 'access: paths: a denial does not see what follows a semicolon',
@@ -118,6 +121,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'if (!holder) continue;',
     replace: 'if (true) continue;',
     message: /a permitted client/,
+    seed: 5,
   },
   {
     what: 'access: ownership: a delegate serves paths that are not delegated',
@@ -125,7 +129,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'path.toLowerCase().startsWith(prefix)',
     replace: 'true',
     message: /the path is not delegated/,
-    seed: 63,
+    seed: 123,
   },
   {
     what: 'access: headers: an empty copy hides a header from a condition',
@@ -149,6 +153,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     replace: '',
     also: [{ file: HEADERS, find: "RESERVED = ['ssl-client-', ", replace: 'RESERVED = [' }],
     message: /forged x-copy-of-ssl-client-subject-dn/,
+    seed: 28,
   },
   {
     what: 'access: headers: a copy with underscores reaches the authentication service',
@@ -156,6 +161,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'const pattern = hint.replace(',
     replace: 'const pattern = name.toLowerCase() || hint.replace(',
     message: /auth#0 got the forged \S*_/,
+    seed: 5,
   },
   {
     what: 'access: headers: a compatible class keeps names with underscores',
