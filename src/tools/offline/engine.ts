@@ -20,7 +20,10 @@ import type { ObjectChange, QuarantineEntry } from '../../render/protocol/object
 import { UsageError } from '../../util/usage-error.js';
 
 export interface EngineOptions extends Partial<
-  Pick<RuntimeOptions, 'credentials' | 'checker' | 'urls' | 'quarantine' | 'log' | 'onCheck' | 'onThreadLost'>
+  Pick<
+    RuntimeOptions,
+    'credentials' | 'checker' | 'urls' | 'assumedUrls' | 'quarantine' | 'log' | 'onCheck' | 'onThreadLost'
+  >
 > {
   readonly config: RenderConfig;
   readonly cluster: OfflineCluster;
