@@ -96,7 +96,7 @@ const EJECTION_ROWS = ['ejection-throughput', 'ejection-idle-cpu', 'ejection-idl
 
 const EXTERNAL_AUTH_ROWS = ['external-auth-to-nginx', 'external-auth-to-nginx-keepalive', 'external-auth-to-open'];
 
-const JWT_ROWS = ['jwt-to-auth-url', 'jwt-to-open'];
+const JWT_ROWS = ['jwt-to-auth-url', 'jwt-unseen-to-auth-url', 'jwt-to-open'];
 
 const ZONE_ROWS = ['zones-requests-leaving', 'zones-throughput'];
 

@@ -15,7 +15,8 @@ import { temporaryDirectory } from '../tls/server.js';
 import { HTTP_PORT, POD_PORT } from '../tls/traffic.js';
 
 const ROUNDS = 5;
-const USERS = 1_000;
+/** With the larger number, a token has left the proxy's cache of claims before it comes again. */
+const USERS = { returning: 1_000, unseen: 4_000 };
 const AUTH_PORT = 4180;
 const SERVICE = fileURLToPath(new URL('./service-process.js', import.meta.url));
 
@@ -37,8 +38,7 @@ export async function jwtTrafficRows(names: readonly string[]): Promise<readonly
   const { path } = temporaryDirectory();
   const key = makeKey('RS256', 'current');
   const jwks = jwksOf(makeKey('RS256', 'next'), key);
-  const script = join(path, 'tokens.lua');
-  writeFileSync(script, wrkScript(key));
+  for (const [name, count] of Object.entries(USERS)) writeFileSync(join(path, `${name}.lua`), wrkScript(key, count));
   writeFileSync(join(path, 'haproxy.cfg'), APPLICATION);
   const verifier = spawn(process.execPath, [SERVICE, String(AUTH_PORT), jwks], { stdio: ['ignore', 'pipe', 2] });
   const stops: (() => unknown)[] = [() => verifier.kill()];
@@ -46,15 +46,29 @@ export async function jwtTrafficRows(names: readonly string[]): Promise<readonly
     if (verifier.stdout) await once(verifier.stdout, 'data');
     stops.push((await startHaproxy(path, { socket: join(path, 'pods.sock') })).stop);
     stops.push((await startHaproxy(rendered(jwks), { socket: join(path, 'proxy.sock') })).stop);
-    const rateOf = (name: string): number => wrkRate(HTTP_PORT, [`Host: ${name}.test`], ['-s', script]);
+    const rateOf = (name: string, users = 'returning'): number =>
+      wrkRate(HTTP_PORT, [`Host: ${name}.test`], ['-s', join(path, `${users}.lua`)]);
     // The first run warms up the service.
     rateOf('external');
-    const rounds = Array.from({ length: ROUNDS }, () => ['jwt', 'external', 'open'].map(rateOf));
-    const [own = [], external = [], open = []] = [0, 1, 2].map((at) => rounds.map((rates) => rates[at] ?? 0));
+    const rounds = Array.from({ length: ROUNDS }, () => [
+      rateOf('jwt'),
+      rateOf('external'),
+      rateOf('jwt', 'unseen'),
+      rateOf('open'),
+    ]);
+    const [own = [], external = [], unseen = [], open = []] = [0, 1, 2, 3].map((at) =>
+      rounds.map((rates) => rates[at] ?? 0),
+    );
     const note = (other: number[], what: string): string =>
       `${Math.round(median(own))} against ${Math.round(median(other))} requests/s; ${what}`;
     return [
       atLeast('jwt-to-auth-url', medianRatio(own, external), 1.5, 'x', note(external, 'a Node.js service with jose')),
+      reported(
+        'jwt-unseen-to-auth-url',
+        medianRatio(unseen, external),
+        'x',
+        'the same with tokens that are not cached',
+      ),
       reported('jwt-to-open', medianRatio(own, open), 'x', note(open, 'the same requests without authentication')),
     ];
   } finally {
@@ -75,8 +89,8 @@ function rendered(jwks: string): string {
 }
 
 /** Sends the tokens of all users in turn. Each has the claims of a typical access token, and about 900 bytes. */
-function wrkScript(key: SigningKey): string {
-  const tokens = Array.from({ length: USERS }, (_, at) =>
+function wrkScript(key: SigningKey, users: number): string {
+  const tokens = Array.from({ length: users }, (_, at) =>
     tokenOf(key, {
       ...{ sub: `user-${at}`, jti: randomUUID(), sid: randomUUID(), iat: Math.floor(Date.now() / 1000), azp: 'shop' },
       ...{ scope: 'openid profile email orders:read', email: `user-${at}@example.com`, email_verified: true },

@@ -217,7 +217,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   {
     what: 'access: jwt: the expiry is not checked',
     file: `${JWT}/jwt.lua`,
-    find: 'expiry <= now - policy.tolerance',
+    find: 'outcome.expiry <= now - tolerance',
     replace: 'false',
     message: /for (a recent|an) expiry/,
   },

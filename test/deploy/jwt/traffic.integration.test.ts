@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { connect } from 'node:http2';
 import { freePorts } from '../../support/free-ports.js';
 import { compatibleClassNamed, ingress, ingressClass, rule, secret, service } from '../../support/objects.js';
+import { eventually } from '../../support/until.js';
 import { gateway, gatewayClass, httpRoute, namespaceObject, prefixRule } from '../gateway-objects.js';
 import { call, grpcRoute, methodRule, startGrpcServer } from '../grpc-support.js';
 import { startOrigin } from '../origin.js';
@@ -75,6 +76,7 @@ describe('the answers of RFC 6750', () => {
     ['another scheme', { authorization: 'Basic YTpi' }, 401, 'Bearer realm="api"'],
     ['no JWT', bearer('opaque'), 401, invalid('unknown key or bad signature')],
     ['another key', bearer(tokenOf(next)), 401, invalid('unknown key or bad signature')],
+    ['a kid with a zero byte', bearer(tokenOf(key, {}, { kid: 'a\0' })), 401, invalid('malformed token')],
     ['an expired token', bearer(tokenOf(key, { exp: now - 1 })), 401, invalid('expired')],
     ['another audience', bearer(tokenOf(key, { aud: 'x' })), 401, invalid('wrong audience')],
     ['two tokens', { authorization: [`Bearer ${tokenOf(key)}`, 'Bearer x'] }, 400, 'Bearer error="invalid_request"'],
@@ -124,6 +126,15 @@ it.each([
 it('tolerates only the stated difference between clocks', async () => {
   const claims = [{ exp: now - 20 }, { nbf: now + 200 }, { exp: now - 400 }, { nbf: now + 900 }];
   expect(await Promise.all(claims.map((one) => statusOf('tolerant', one)))).toEqual([200, 200, 401, 401]);
+});
+
+it('lets a token expire that it has accepted, and judges it anew for another route', async () => {
+  const headers = bearer(tokenOf(key, { exp: Math.floor(Date.now() / 1000) - 297 }));
+  const tolerant = () => statusOf('tolerant', undefined, { headers });
+  await tolerant();
+  await eventually(async () => expect(await tolerant()).toBe(401));
+  const shared = { headers: bearer(tokenOf(key)) };
+  expect([await statusOf('plain', undefined, shared), await statusOf('scopes', undefined, shared)]).toEqual([200, 403]);
 });
 
 describe('claim headers', () => {

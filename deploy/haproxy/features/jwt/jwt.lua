@@ -10,7 +10,7 @@ local MAX_DEPTH = 32
 local NULL = {}
 local LITERALS = { ['true'] = { literal = 'true' }, ['false'] = { literal = 'false' }, null = NULL }
 local ESCAPES = { b = '\b', f = '\f', n = '\n', r = '\r', t = '\t', ['"'] = '"', ['/'] = '/', ['\\'] = '\\' }
-local QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT = byte('",[]{}', 1, -1)
+local SPACE, QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT = byte(' ",[]{}', 1, -1)
 
 -- Each of these functions returns a value and the position after it, or raises an error.
 
@@ -46,11 +46,35 @@ local function parse_literal(json, at)
 end
 
 local function next_byte(json, at)
+  local first = byte(json, at)
+  if not first or first > SPACE then return first, at + 1 end
   local position = match(json, '^[ \t\r\n]*()', at)
   return byte(json, position), position + 1
 end
 
-local function parse_value(json, at, depth)
+local parse_value
+
+-- These two also return the byte after the entry, and the position after that.
+
+local function parse_item(json, at, depth)
+  local value, after = parse_value(json, at, depth)
+  return value, next_byte(json, after)
+end
+
+local function parse_field(json, at, depth)
+  -- The classes have printable ASCII without quotes and backslashes.
+  -- One search reads the name and a plain string, which is what most fields have.
+  local name, text, separator, after = match(json, '^"([]-~#-[]*)":"([]-~#-[ ]*)"([,}])()', at)
+  if name then return name, text, byte(separator), after end
+  name, after = match(json, '^"([]-~#-[]*)":()', at)
+  if not name then
+    name, after = parse_string(json, assert(match(json, '^[ \t\r\n]*"()', at)))
+    after = assert(match(json, '^[ \t\r\n]*:()', after))
+  end
+  return name, parse_item(json, after, depth)
+end
+
+function parse_value(json, at, depth)
   local first, after = next_byte(json, at)
   if first == QUOTE then return parse_string(json, after) end
   if first ~= OPEN_LIST and first ~= OPEN_OBJECT then return parse_literal(json, after - 1) end
@@ -58,21 +82,21 @@ local function parse_value(json, at, depth)
   local is_list = first == OPEN_LIST
   local entries, close = {}, is_list and CLOSE_LIST or CLOSE_OBJECT
   local value = is_list and { items = entries } or { fields = entries }
-  local separator, after_separator = next_byte(json, after)
-  while separator ~= close do
-    local key = #entries + 1
-    if not is_list then
-      key, after = parse_string(json, assert(match(json, '^[ \t\r\n]*"()', after)))
-      after = assert(match(json, '^[ \t\r\n]*:()', after))
+  local separator, after_empty = next_byte(json, after)
+  if separator == close then return value, after_empty end
+  repeat
+    if is_list then
+      entries[#entries + 1], separator, after = parse_item(json, after, depth + 1)
+    else
+      local name, field
+      name, field, separator, after = parse_field(json, after, depth + 1)
       -- Parsers differ in which of two equal names they take.
-      assert(entries[key] == nil)
+      assert(entries[name] == nil)
+      entries[name] = field
     end
-    entries[key], after = parse_value(json, after, depth + 1)
-    separator, after_separator = next_byte(json, after)
-    assert(separator == COMMA or separator == close)
-    after = after_separator
-  end
-  return value, after_separator
+  until separator ~= COMMA
+  assert(separator == close)
+  return value, after
 end
 
 -- The fields of a JSON object, or nil for any other text.
@@ -136,14 +160,12 @@ local function has_scopes(claims, required)
   return true
 end
 
-local function verdict_of(claims, policy, now)
+-- Leaves out the test of the time.
+local function verdict_of(claims, policy)
   if claims.iss ~= policy.issuer then return 'wrong issuer' end
   if not has_audience(claims, policy.audiences) then return 'wrong audience' end
-  local expiry, start = number_of(claims.exp), number_of(claims.nbf)
-  if not expiry then return 'no expiry time' end
-  if (claims.nbf and not start) or (claims.iat and not number_of(claims.iat)) then return 'invalid time' end
-  if expiry <= now - policy.tolerance then return 'expired' end
-  if start and start > now + policy.tolerance then return 'not valid yet' end
+  if not number_of(claims.exp) then return 'no expiry time' end
+  if (claims.nbf and not number_of(claims.nbf)) or (claims.iat and not number_of(claims.iat)) then return 'invalid time' end
   if not has_scopes(claims, policy.scopes) then return 'forbidden' end
   for _, required in ipairs(policy.claims) do
     local value = claim_of(claims, required.name)
@@ -200,25 +222,57 @@ local function read_policy(json)
   return policy
 end
 
-local policies = {}
+-- The action
 
 -- HAProxy has chosen the key by its own reading of the header. No extension is supported, so none may be critical.
 local function is_valid_header(txn, header)
   if not header or header.crit ~= nil then return false end
-  return header.alg == txn:get_var('req.jwt_alg') and header.kid == txn:get_var('req.jwt_kid')
+  if header.alg ~= txn:get_var('req.jwt_alg') or header.kid ~= txn:get_var('req.jwt_kid') then return false end
+  -- HAProxy compares a text only up to a zero byte.
+  return not find(header.alg .. (header.kid or ''), '\0', 1, true)
+end
+
+-- Everything about a token that does not depend on the time.
+local function outcome_of(txn, policy)
+  local header, claims = parse_object(txn:get_var('req.jwt_jose')), parse_object(txn:get_var('req.jwt_claims'))
+  if not claims or not is_valid_header(txn, header) then return { verdict = 'malformed token', headers = {} } end
+  local verdict, headers = verdict_of(claims, policy), {}
+  for index, name in ipairs(verdict == 'valid' and policy.headers or {}) do
+    headers['req.jwt_header_' .. index] = header_value(claim_of(claims, name))
+  end
+  return { verdict = verdict, headers = headers, expiry = number_of(claims.exp), start = number_of(claims.nbf) }
+end
+
+-- A client repeats its token, and parsing costs as much as the signature. Each thread has its own cache.
+local MAX_CACHED_BYTES = 2 * 1024 * 1024
+local ENTRY_BYTES = 200
+local policies, outcomes, cached_bytes = {}, {}, 0
+
+local function cached_outcome_of(txn, policy)
+  local token = txn:get_var('req.jwt')
+  local known = (outcomes[policy] or {})[token]
+  if known then return known end
+  local outcome = outcome_of(txn, policy)
+  local bytes = ENTRY_BYTES + #token
+  for _, value in pairs(outcome.headers) do bytes = bytes + ENTRY_BYTES + #value end
+  if cached_bytes + bytes > MAX_CACHED_BYTES then outcomes, cached_bytes = {}, 0 end
+  -- HAProxy can run another request's script between any two lines, and that can empty the cache.
+  local of_policy = outcomes[policy] or {}
+  of_policy[token] = outcome
+  outcomes[policy], cached_bytes = of_policy, cached_bytes + bytes
+  return outcome
+end
+
+local function verdict_at(now, outcome, tolerance)
+  if outcome.expiry and outcome.expiry <= now - tolerance then return 'expired' end
+  if outcome.start and outcome.start > now + tolerance then return 'not valid yet' end
+  return outcome.verdict
 end
 
 core.register_action('jwt', { 'http-req' }, function(txn, json)
-  policies[json] = policies[json] or read_policy(json)
-  local policy = policies[json]
-  local header = parse_object(txn:get_var('req.jwt_jose'))
-  local claims = parse_object(txn:get_var('req.jwt_claims'))
-  local verdict = claims and is_valid_header(txn, header) and verdict_of(claims, policy, os.time()) or 'malformed token'
-  if verdict == 'valid' then
-    for index, name in ipairs(policy.headers) do
-      local value = header_value(claim_of(claims, name))
-      if value then txn:set_var('req.jwt_header_' .. index, value) end
-    end
-  end
-  txn:set_var('txn.jwt', verdict)
+  local policy = policies[json] or read_policy(json)
+  policies[json] = policy
+  local outcome = cached_outcome_of(txn, policy)
+  for name, value in pairs(outcome.headers) do txn:set_var(name, value) end
+  txn:set_var('txn.jwt', verdict_at(os.time(), outcome, policy.tolerance))
 end, 1)
