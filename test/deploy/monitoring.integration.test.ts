@@ -47,7 +47,8 @@ describe('a running server and proxy', () => {
 
   beforeAll(async () => {
     [http, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
-    configure({});
+    // Nothing listens there, so the provider's URL is stale.
+    configure({ jwtProviders: { down: { issuer: 'http://127.0.0.1:1' } } });
     const resources = manifests(scratch.folder('resources'), shopObjects());
     // As an HAProxy leaves it when it is killed. Without a socket, the server would first wait for one.
     writeFileSync(socket, '');
