@@ -259,11 +259,16 @@ export const valuesSchema = z.strictObject({
     )
     .default({})
     .describe('[TCP services](../guides/tcp-services.md) by port, such as `{ "5432": db/postgres:5432 }`.'),
-  http3: z.strictObject({
-    enabled: off.describe(
-      'Serves [HTTP/3](../guides/http3.md) for Ingresses and HTTPS listeners, and adds its UDP ports to the Services.',
-    ),
-  }),
+  http3: z
+    .strictObject({
+      enabled: z
+        .boolean()
+        .default(false)
+        .describe(
+          'Serves [HTTP/3](../guides/http3.md) for Ingresses and HTTPS listeners, and adds its UDP ports to the Services.',
+        ),
+    })
+    .prefault({}),
   certManager: z.strictObject({
     enabled: off.describe('cert-manager issues the webhook certificate.'),
     issuerRef: strings.describe(

@@ -107,7 +107,8 @@ fallbacks:
       loadBalancerSourceRanges: []
       nodePorts: {}
   tcp: {}
-  http3: {}
+  http3:
+    enabled: false
   certManager:
     issuerRef: {}
   networkPolicy:
