@@ -144,7 +144,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       },
     ],
     message: /a condition on a header/,
-    seed: 15,
+    seed: 62,
   },
   {
     what: "access: headers: a variable has the client's ssl-client-subject-dn",
