@@ -168,6 +168,20 @@ describe('the render', () => {
     expect(checked.at(-1).match(/^backend shop_[a-z]+/gm)).toEqual(['backend shop_web']);
   });
 
+  it('reads a bounded number of pairs of a port and an endpoint', async () => {
+    const [own, slice] = zonedService('web', [pod('a1')]);
+    const ports = Array.from({ length: 100 }, (_, at) => ({ name: `p${at}`, port: 80 + at }));
+    // Only one endpoint has an entry, so all ports would fit.
+    const endpoints = Array.from({ length: 1000 }, (_, at) => ({
+      addresses: [`10.0.${at >> 8}.${at & 255}`],
+      conditions: { ready: at === 0 },
+      hints: { forZones: [{ name: 'a' }] },
+    }));
+    const large = [ingressClass, { ...own, spec: { ...own.spec, ports } }, { ...slice, ports, endpoints }, app('web')];
+    const map = (await (await openCluster(large, SETTINGS)).files()).get('zones.map');
+    expect(map.match(/^:shop:web:/gm)).toHaveLength(40);
+  });
+
   it('leaves out hints that do not fit, and quarantines nothing', async () => {
     const forZones = [...'abcdefgh'].map((letter) => ({ name: letter.repeat(63) }));
     const [own, slice] = zonedService('web', [pod('a1')]);

@@ -2,7 +2,7 @@
 //   NODE:                            the zone of a node that runs a proxy
 //   :NAMESPACE:SERVICE:PORT:ZONE     how many servers are hinted for the zone
 //   N::NAMESPACE:SERVICE:PORT:ZONE   the name of each, counted from 0
-import { type IfFits, lines, type SafeText, text } from 'rendergate';
+import { type IfFits, lines, type SafeText, text, unique } from 'rendergate';
 import { forEachEndpoint, serverAt } from '../../backend/servers.js';
 import { isName, listOf } from '../../common/fields.js';
 import { type Instance, objectKey, type Subject } from '../../common/instance.js';
@@ -11,6 +11,8 @@ import { mapText } from '../../common/metering.js';
 
 /** The value of a label. */
 const ZONE = /^[\w.-]{1,63}$/;
+/** Of pairs of a port and an endpoint. EndpointSlices are not reviewed, and this bounds the time of their render. */
+const MAX_EXAMINED = 40000;
 
 export function portKey({ namespace, name }: Omit<Subject, 'alias'>, port: number): string {
   return `:${namespace}:${name}:${port}:`;
@@ -33,7 +35,9 @@ export function serviceEntries(instance: Instance<Service>, ifFits: IfFits): Saf
   const slices = resources.endpointslices.get(renderSubject.namespace, renderSubject.name);
   const ports = listOf(item.spec?.ports).filter((port) => (port?.protocol ?? 'TCP') === 'TCP');
   const texts: SafeText[] = [];
-  for (const number of new Set(ports.map((port) => Number(port?.port)))) {
+  const endpoints = slices.reduce((sum, slice) => sum + listOf(slice.endpoints).length, 0);
+  const numbers = unique(ports.map((port) => Number(port?.port))).slice(0, Math.floor(MAX_EXAMINED / endpoints));
+  for (const number of numbers) {
     const name = ports.find((port) => port?.port === number)?.name ?? '';
     const written = ifFits(() => portEntries(portKey(renderSubject, number), serversByZone(slices, name)));
     if (!written) break;
