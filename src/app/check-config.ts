@@ -53,7 +53,10 @@ function verdictOf(
   problem: string | undefined,
   lacksContent: boolean,
 ): ConfigVerdict {
-  if (problem === undefined) return { kind: 'passed' };
+  if (problem === undefined)
+    return lacksContent
+      ? { kind: 'unchecked', message: 'it reads a URL, which a review does not fetch' }
+      : { kind: 'passed' };
   const message = problem.replace(', and the error cannot be traced to an object', '');
   // Objects may add the listeners, and URLs the missing values.
   const needsInputs = lacksContent || (result === 'refused' && message.includes('no section has a bind line'));

@@ -149,8 +149,13 @@ it('is refused by name without Lua', async () => {
 });
 
 describe('the setting', () => {
-  const verdictOf = (providers) =>
-    checkConfig(shippedWith({ jwtProviders: providers }), new AbortController().signal, haproxy);
+  const verdictOf = (providers) => checkConfig(shippedWith({ jwtProviders: providers }), new AbortController().signal);
+
+  it('leaves a configuration unchecked whose output needs an ordinary URL', async () => {
+    const outputs = { 'list.txt': { kind: 'text', template: "<%= http.fetch('http://127.0.0.1:1/') ?? '' %>" } };
+    const config = shippedWith({}, { http: { origins: { 'http://127.0.0.1:1': {} } }, outputs });
+    expect(await checkConfig(config, new AbortController().signal)).toMatchObject({ kind: 'unchecked' });
+  });
 
   it('passes its review without a request', async () => {
     expect(await verdictOf({ staff: { issuer: 'http://127.0.0.1:1' } })).toEqual({ kind: 'passed' });
