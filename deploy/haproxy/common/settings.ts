@@ -84,6 +84,12 @@ export interface GatewayOptions {
   };
 }
 
+/** The lines that the operator's `defaults` adds. */
+export function defaultLinesOf({ defaults }: Pick<ExtraContext, 'defaults'>): string[] {
+  const set = Object.entries(defaults ?? {}).filter(([, value]) => value !== false && value !== null);
+  return set.map((line) => line.join(' '));
+}
+
 export function invalidSetting(key: string, value: unknown, fix: string): Error {
   return new Error(`extraContext.${key} is ${toJson(value)}; ${fix}`);
 }

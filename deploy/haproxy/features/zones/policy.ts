@@ -6,6 +6,7 @@ import { planningOf } from '../../common/cells.js';
 import { isPort, listOf } from '../../common/fields.js';
 import { type Instance, warn } from '../../common/instance.js';
 import type { Service } from '../../common/kubernetes.js';
+import { defaultLinesOf } from '../../common/settings.js';
 import type { ZonePolicy } from './feature.js';
 import { portKey } from './map.js';
 
@@ -34,8 +35,7 @@ export function zonePolicyOf(
   if (!shared.select(planningOf(instance).group, 'routed-service', `${namespace}/${name}`)) return undefined;
 
   const ownLines = `${String(policy.balance ?? '')}\n${String(policy.rawLines ?? '')}\n${String(extra)}`;
-  const defaults = Object.entries(extraContext.defaults ?? {}).filter(([, value]) => value !== false && value !== null);
-  const defaultLines = defaults.map((line) => line.join(' ')).join('\n');
+  const defaultLines = defaultLinesOf(extraContext).join('\n');
   const rival = rivalOf(policy, `${defaultLines}\n${ownLines}`);
   if (rival) {
     warn(instance, 'ZoneHintsIgnored', `requests for Service ${name} go to all zones, because of ${rival}`);
