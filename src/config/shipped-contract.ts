@@ -53,9 +53,38 @@ export const HOST_OWNERSHIP = {
   setting: 'hostOwnership',
   /** Of the Events for the hosts that it refuses. */
   reasons: ['HostNotOwned', 'WildcardNotOwned'],
-  /** A line is HOST SCORE|NAMESPACE|NAMESPACE|. A wildcard lacks its "*", and has the score 0 if it is open to all. */
   maps: ['reserved-wildcards.map', 'reserved-hosts.map'],
 };
+
+/** A line of those maps is HOST SCORE|NAMESPACE|NAMESPACE|. A wildcard lacks its "*", and has the score 0 if it is open to all. */
+export function parseReservation(line: string): { host: string; namespaces: string[]; isOpen: boolean } {
+  const [key = '', score, ...namespaces] = fieldsOf(line);
+  return { host: key.startsWith('.') ? `*${key}` : key, namespaces, isOpen: score === '0' };
+}
+
+/** The host in a routing map's key, without the characters that mark a kind of key, a wildcard or a regular expression. */
+export function hostOf(key: string): string {
+  return /^(?:\([^)]*\))?[=~!^*.]*([\w.:\\-]*)/.exec(key)?.[1]?.replaceAll('\\', '') ?? '';
+}
+
+/**
+ * Such a key is HOST@LISTENER/PATH, and each part is optional. The path ends before the first character that can have a
+ * meaning in a regular expression.
+ */
+export function locationOf(key: string): { listener: string; path: string } {
+  const [, listener = '', path = ''] = /^(?:[^/]*@([\w.:-]+))?[^/]*([\w/%-]*)/.exec(key) ?? [];
+  return { listener, path: path.toLowerCase() };
+}
+
+/** Whether `locationOf` can find a listener. It is much cheaper. */
+export function mayHaveListener(key: string): boolean {
+  return key.includes('@');
+}
+
+/** The fields of a map's value. */
+export function fieldsOf(value: string): string[] {
+  return value.match(/[^|\s]+/g) ?? [];
+}
 
 /** Templates may fetch from the origin of the first of these fields that a provider has. */
 export const JWT_PROVIDERS = { setting: 'jwtProviders', urlFields: ['jwksUri', 'issuer'] };
@@ -77,8 +106,16 @@ export const SUFFIXES = {
   spanSocket: '.spans',
 };
 
-/** The map in which a line has a backend and its route. Other keys contain "/". */
+/** The map that names the route of each backend. */
 export const ROUTE_NAMES_FILE = 'log-names.map';
+
+/** A line of that map with a backend and its route. Other keys contain "/". */
+export const BACKEND_ROUTE = /^([^#/\s]+) (\S+)$/gm;
+
+/** The namespace, kind and name of such a route's object, and the namespace and name of its Service. */
+export function routeParts(route: string): string[] {
+  return route.split('/');
+}
 
 /** A line of that map while tracing is on: a backend, and the site, type and percent-encoded text of one of its paths. */
 export const INGRESS_PATH = /^([^#/\s]+)\/path\/\d+ ([^|\s]+)\|(\w+)\|(\S+)$/gm;
@@ -99,8 +136,28 @@ export const SPAN_FIELDS = [
   ...['grpcStatus', 'site', 'routePrefix'],
 ] as const;
 
-/** A backend NAMESPACE_NAME:PURPOSE, to which a script copies requests of that object's other backends. */
-export const AUXILIARY_BACKEND = /^[^:_]+_[^:_]+:/;
+/** `# Ingress shop/web` as the first line of a section. */
+export const SOURCE_COMMENT = /^\n.*\n[ \t]*# ([A-Z][A-Za-z]* [\w.-]+\/[\w.-]+)(\n|$)/;
+
+/** A backend's name is [PURPOSE:]NAMESPACE_NAME_..., with the namespace and name of its object. */
+export function namespaceOfBackend(backend: string): string {
+  return /^(?:[^:_]*:)?([^_]*)/.exec(backend)?.[1] ?? '';
+}
+
+/** The start of that name, up to the end of the object's name. */
+export function objectOfBackend(backend: string): string {
+  return backend.split('_', 2).join('_');
+}
+
+/** The same for a backend NAMESPACE_NAME:PURPOSE, to which a script copies requests of that object's other backends. */
+export function objectOfAuxiliaryBackend(backend: string): string | undefined {
+  return /^([^:_]+_[^:_]+):/.exec(backend)?.[1];
+}
+
+/** A server's name is [PREFIX_]HOST:PORT. Returns HOST:PORT. */
+export function endpointOfServer(server: string): string {
+  return server.slice(server.lastIndexOf('_') + 1);
+}
 
 /** The name of a backup server that can lead to Pods which the backend does not list. */
 export const LAST_RESORT = /^last-resort_/;

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { HOST_OWNERSHIP } from '../config/shipped-contract.js';
+import { HOST_OWNERSHIP, parseReservation } from '../config/shipped-contract.js';
 import { loadCheckedConfig } from '../app/load.js';
 import { valueAt } from '../config/schema-issues.js';
 import type { InputOptions } from '../input/options.js';
@@ -75,9 +75,8 @@ async function grantsOf(engine: Engine): Promise<Report['grants']> {
   const files = await engine.host.request('files', { render: reply.render });
   const lines = files.flatMap(({ name, text }) => (HOST_OWNERSHIP.maps.includes(name) ? text.split('\n') : []));
   const grants = lines.filter(Boolean).map((line) => {
-    const [key = '', score, ...namespaces] = line.split(/[ |]/).filter(Boolean);
-    const host = key.startsWith('.') ? `*${key}` : key;
-    return [host, [...new Set([...namespaces, ...(score === '0' ? ['*'] : [])])]] as const;
+    const { host, namespaces, isOpen } = parseReservation(line);
+    return [host, [...new Set([...namespaces, ...(isOpen ? ['*'] : [])])]] as const;
   });
   return Object.fromEntries(grants.sort(([a], [b]) => a.localeCompare(b, 'en')));
 }

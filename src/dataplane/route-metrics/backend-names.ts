@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CANARY_BACKEND, INGRESS_PATH, ROUTE_NAMES_FILE } from '../../config/shipped-contract.js';
+import { BACKEND_ROUTE, CANARY_BACKEND, INGRESS_PATH, ROUTE_NAMES_FILE } from '../../config/shipped-contract.js';
 
 /** A change of a route can rename its backend. The old one may finish requests for this long. */
 const RENAMED_MS = 10 * 60_000;
@@ -46,7 +46,7 @@ export class BackendNames {
     const text = await this.#readChanged().catch(() => undefined);
     if (text === undefined) return undefined;
     this.#paths = pathsIn(text);
-    const lines = text.matchAll(/^([^#/\s]+) (\S+)$/gm);
+    const lines = text.matchAll(BACKEND_ROUTE);
     const [before, now] = [this.#backends, performance.now()];
     this.#backends = new Map([...lines].map(([, backend = '', route = '']) => [backend, { route }]));
     const routes = new Set([...this.#backends.values()].map(({ route }) => route));

@@ -1,5 +1,6 @@
 import { Counter, Histogram, type Registry } from 'prom-client';
 import { STATUS_CLASSES } from './worker-connection.js';
+import { routeParts } from '../../config/shipped-contract.js';
 
 const LABELS = ['object_namespace', 'object_kind', 'object_name', 'service_namespace', 'service_name'] as const;
 type Labels = Record<(typeof LABELS)[number], string>;
@@ -71,13 +72,14 @@ export class RouteSeries {
     if (known !== undefined) return known;
     // The copy keeps the labels from holding on to the whole text that the route was cut from.
     const key = Buffer.from(route).toString();
-    const [namespace = ''] = key.split('/');
+    const parts = routeParts(key);
+    const [namespace = ''] = parts;
     const usage = this.#namespaces.get(namespace) ?? { own: 0, all: 0 };
     this.#namespaces.set(namespace, usage);
     const fits = usage.own < this.#free;
     if (fits) [usage.own, this.#free] = [usage.own + 1, this.#free - 1];
     usage.all++;
-    const values = fits ? key.split('/') : [namespace, '', OTHER];
+    const values = fits ? parts : [namespace, '', OTHER];
     const labels = Object.fromEntries(LABELS.map((name, at) => [name, values[at] ?? ''])) as Labels;
     this.#routes.set(key, labels);
     return labels;

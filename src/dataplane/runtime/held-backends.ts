@@ -1,12 +1,12 @@
 // A backend is held while the worker may send it requests that the published files would refuse. A held backend gets no
 // new server, so a Pod that starts after an access rule is never reached without that rule.
-import { AUXILIARY_BACKEND, CANARY_BACKEND } from '../../config/shipped-contract.js';
+import { CANARY_BACKEND, hostOf, locationOf, objectOfAuxiliaryBackend, objectOfBackend } from '../../config/shipped-contract.js';
 import { accessRulesOf } from './access-rules.js';
 import { bindsOf, changedVerification } from './client-verification.js';
 import { parseCrtList } from './crt-list.js';
 import type { LiveState } from './live-state.js';
 import { type Entry, parseMap } from './plan-map.js';
-import { hostOf, locationOf, type RouteChange, routeChanges, RouteTable } from './route-table.js';
+import { type RouteChange, routeChanges, RouteTable } from './route-table.js';
 import { hasServers, type Section, sourceOf } from './sections.js';
 import { serverNames } from './server-selection.js';
 
@@ -61,8 +61,8 @@ export function heldBackends(state: LiveState): ReadonlySet<string> {
   // A canary that is no longer published can still run, with the old rules.
   for (const name of all) if (held.has(name.replace(CANARY_BACKEND, ''))) held.add(name);
   // A script can copy them to another backend of the object, as for error pages.
-  const objects = new Set([...held].map((name) => name.split('_', 2).join('_')));
-  for (const name of all) if (objects.has(name.split(':', 1)[0] ?? '') && AUXILIARY_BACKEND.test(name)) held.add(name);
+  const objects = new Set<string | undefined>([...held].map(objectOfBackend));
+  for (const name of all) if (objects.has(objectOfAuxiliaryBackend(name))) held.add(name);
   return held;
 }
 

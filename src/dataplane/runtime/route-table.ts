@@ -1,5 +1,6 @@
-// Which backends the entries of maps lead to. A key is read as HOST@LISTENER/PATH, and each part is optional. A value has
-// fields, which name backends. Otherwise the first names the host or the listener of further entries.
+// Which backends the entries of maps lead to. The fields of a value name backends. Otherwise the first names the host or
+// the listener of further entries.
+import { fieldsOf, hostOf, locationOf, mayHaveListener } from '../../config/shipped-contract.js';
 import { changedLines } from './difference.js';
 import { type Entry, parseMap } from './plan-map.js';
 
@@ -30,7 +31,7 @@ export class RouteTable {
     for (const entry of entries) {
       const [key] = entry;
       this.#index(hostOf(key), entry);
-      if (key.includes('@')) this.#index(locationOf(key).listener, entry);
+      if (mayHaveListener(key)) this.#index(locationOf(key).listener, entry);
     }
   }
 
@@ -69,19 +70,4 @@ export class RouteTable {
     if (entries === undefined) this.#byName.set(name, [entry]);
     else entries.push(entry);
   }
-}
-
-/** Without the characters that mark a kind of key, a wildcard or a regular expression. */
-export function hostOf(key: string): string {
-  return /^(?:\([^)]*\))?[=~!^*.]*([\w.:\\-]*)/.exec(key)?.[1]?.replaceAll('\\', '') ?? '';
-}
-
-/** The path ends before the first character that can have a meaning in a regular expression. */
-export function locationOf(key: string): { listener: string; path: string } {
-  const [, listener = '', path = ''] = /^(?:[^/]*@([\w.:-]+))?[^/]*([\w/%-]*)/.exec(key) ?? [];
-  return { listener, path: path.toLowerCase() };
-}
-
-function fieldsOf(value: string): string[] {
-  return value.match(/[^|\s]+/g) ?? [];
 }

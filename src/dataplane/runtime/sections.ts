@@ -1,3 +1,4 @@
+import { SOURCE_COMMENT } from '../../config/shipped-contract.js';
 import { findSections, type SectionHeader, type SectionText } from '../../haproxy/section-finder.js';
 import { splitWords } from '../../haproxy/tokenize.js';
 
@@ -19,8 +20,6 @@ export interface Line {
 const DYNAMIC_HEADER = /^\n[ \t]*backend[ \t]+[\w.:-]+[ \t]+from[ \t]+[\w.:-]+[ \t]*(#.*)?(\n|$)/;
 /** A line other than a comment or a server without environment variables. */
 const SETTING = /\n[ \t]*(?!server[ \t][^\n$]*(\n|$))[^\s#]/;
-/** `# Ingress shop/web` as the first line of a section. */
-const SOURCE_COMMENT = /^\n.*\n[ \t]*# ([A-Z][A-Za-z]* [\w.-]+\/[\w.-]+)(\n|$)/;
 
 /** Splits a configuration without parsing its lines. An unchanged section is the same object as in `previous`. */
 export function splitSections(config: string, previous?: Sections): Sections {

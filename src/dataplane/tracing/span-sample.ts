@@ -1,4 +1,4 @@
-import { SPAN_FIELDS, SPAN_SAMPLE } from '../../config/shipped-contract.js';
+import { endpointOfServer, namespaceOfBackend, routeParts, SPAN_FIELDS, SPAN_SAMPLE } from '../../config/shipped-contract.js';
 import type { BackendNames } from '../route-metrics/backend-names.js';
 import { matchedPath } from './http-route.js';
 import { errorTypeOf } from './span-error.js';
@@ -24,14 +24,14 @@ export function parseSpanSample(message: string): SpanSample | undefined {
   return Object.fromEntries(SPAN_FIELDS.map((name, at) => [name, values[at] === '-' ? '' : values[at]])) as SpanSample;
 }
 
-/** A backend's name is [PURPOSE:]NAMESPACE_OBJECT... */
 export function namespaceOf({ backend }: SpanSample): string {
-  return /^(?:[^:_]*:)?([^_]*)/.exec(backend)?.[1] ?? '';
+  return namespaceOfBackend(backend);
 }
 
 /** Follows OpenTelemetry's conventions for HTTP server spans. */
 export function describeSpan(sample: SpanSample, names: BackendNames): SpanDescription {
-  const [namespace, kind, name, serviceNamespace, service] = names.routeOf(sample.backend)?.split('/') ?? [];
+  const route = names.routeOf(sample.backend);
+  const [namespace, kind, name, serviceNamespace, service] = route === undefined ? [] : routeParts(route);
   const method = fromHex(sample.method) ?? '';
   const status = Number(sample.status) > 0 ? Number(sample.status) : undefined;
   const errorType = errorTypeOf(sample);
@@ -57,8 +57,7 @@ export function describeSpan(sample: SpanSample, names: BackendNames): SpanDescr
       'rendergate.route.kind': kind,
       'rendergate.route.name': name,
       'rendergate.service': service && `${serviceNamespace}/${service}`,
-      // The server of a canary has a prefix.
-      'rendergate.endpoint': sample.server.startsWith('<') ? undefined : sample.server.split('_').at(-1),
+      'rendergate.endpoint': sample.server.startsWith('<') ? undefined : endpointOfServer(sample.server),
       'rendergate.request_ms': duration(sample.requestMs),
       'rendergate.queue_ms': duration(sample.queueMs),
       'rendergate.connect_ms': duration(sample.connectMs),
