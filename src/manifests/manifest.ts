@@ -15,12 +15,12 @@ import {
 export interface ManifestObject {
   readonly apiVersion: string;
   readonly kind: string;
-  /** '' when the manifest names none; whether that means `default` is known only to who knows the kind. */
+  /** Empty if the manifest has none. The caller, which knows whether the kind is namespaced, applies the default. */
   readonly namespace: string;
   readonly name: string;
   /** The object as JSON, keys in the order of the file. */
   readonly text: string;
-  /** Line, counted from 1, on which the object's document begins. */
+  /** The line on which the object begins, counted from 1. */
   readonly line: number | undefined;
   /** Has values that are encrypted with SOPS. */
   readonly encrypted?: true;
@@ -29,15 +29,15 @@ export interface ManifestObject {
 }
 
 export interface ManifestResult {
-  /** Sound objects in the order of the file, also when other parts of it have problems. */
+  /** The valid objects in file order. A problem in one document does not drop the others. */
   readonly objects: readonly ManifestObject[];
   readonly problems: readonly ManifestProblem[];
 }
 
 export interface ManifestOptions {
   /**
-   * Take objects with generateName instead of metadata.name too, name '': a change to be reviewed may be one. They are
-   * passed over otherwise: each time they are created they are another one, so that a manifest does not say what is there.
+   * Also returns objects that have only `generateName`, with an empty name, so that their creation can be reviewed.
+   * By default they are skipped: each creation gives a new name, so the manifest identifies no stored object.
    */
   readonly nameless?: boolean;
   /** Kinds for which this returns false may have duplicate keys. By default every kind is watched. */
@@ -50,26 +50,26 @@ export interface ManifestOptions {
 }
 
 /**
- * Largest manifest file, bytes: 3,000 objects at the 1.7 kB of a usual one are 5 MB, and the slowest text known to the
- * parser (a quoted string of line breaks) takes 5 s for this much.
+ * The limit bounds the time to parse a file. The slowest known input, a quoted string of line breaks, takes 5 s at this
+ * size. For comparison, 3,000 typical objects are 5 MB.
  */
 export const MAX_FILE_BYTES = 32 * 1024 * 1024;
 export const TOO_LARGE = `is larger than ${MAX_FILE_BYTES / 1024 / 1024} MiB: split the file`;
 
-/** Enough to see what is wrong; a list of a million bad items has to end somewhere. */
+/** Keeps the report short for a list with very many invalid items. */
 const MAX_PROBLEMS = 20;
 
 interface ObjectPlace {
   readonly path: FieldPath;
   readonly line: (path: FieldPath) => number;
-  /** From the list around the object: items of an `IngressList` need not repeat apiVersion and kind. */
+  /** Inherited from the enclosing list. The items of an `IngressList` may omit apiVersion and kind. */
   readonly defaults: { readonly apiVersion?: string; readonly kind?: string };
 }
 
 /**
- * Reads the objects of a YAML or JSON text: several documents, and lists flattened. Never throws. Bounded: 32 MiB,
- * 64 levels, a million values with aliases written out; duplicate keys are refused in watched kinds,
- * and keys such as `__proto__` are data.
+ * Reads the objects in all documents of a YAML or JSON text, and flattens lists. It returns problems and never throws.
+ * The limits are 32 MiB, 64 levels of nesting, and a million values after YAML aliases are expanded.
+ * A duplicate key is a problem in a watched kind. Keys such as `__proto__` are ordinary data.
  */
 export function parseManifests(text: string, file: string, options: ManifestOptions = {}): ManifestResult {
   if (Buffer.byteLength(text) > MAX_FILE_BYTES) return { objects: [], problems: [{ message: TOO_LARGE }] };
@@ -172,7 +172,7 @@ class ManifestReader {
     };
   }
 
-  /** The text of a field that identifies the object; records a problem when it is missing or can't be part of a name. */
+  /** Reads an identifying field such as `kind`. Records a problem if it is missing, is not a string or has a control character. */
   #text(owner: Mapping, key: string, place: ObjectPlace, above: FieldPath, missing: string | undefined): string {
     const field = [...above, key];
     const value = own(owner, key) ?? missing;
@@ -210,7 +210,7 @@ function withoutSops(object: Mapping): { readonly content: Mapping; readonly enc
   return { content, encrypted: JSON.stringify(content).includes('"ENC[') };
 }
 
-/** A Secret as the API server stores it, and shows it to webhooks: `stringData` is a way to write `data`, and wins. */
+/** Merges `stringData` into `data`, as the API server does before admission. If both have a key, `stringData` wins. */
 function withTextAsData(secret: Mapping): Mapping {
   const texts = own(secret, 'stringData');
   if (!isRecord(texts)) return secret;

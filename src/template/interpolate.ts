@@ -2,15 +2,15 @@ import type { OutputKind } from '../config/render-config.js';
 import { shown, TemplateFault } from './faults.js';
 
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/;
-/** Characters that HAProxy's parser gives no meaning to, at any place of a word. */
+/** A word that needs no quotes, because HAProxy's parser treats none of its characters specially. */
 const PLAIN_HAPROXY = /^[A-Za-z0-9_./:@,+=*~^!<>?&;|()[\]{}-]+$/;
 
-/** What a template writes: an output of some kind, or the JSON of a bindings template, which no output holds. */
+/** The syntax that a template produces. `json` is for bindings templates, whose result is not written to a file. */
 export type TemplateKind = OutputKind | 'json';
 
 /**
- * Safe interpolation (docs/internals/architecture.md#templates): the value as exactly one word of the output's kind, because one newline or blank that a
- * tenant wrote can otherwise begin a directive or a section of its own. Throws TemplateFault naming the value.
+ * Escapes a value so that it is exactly one word in the given syntax. Otherwise a tenant's space or line break could add
+ * an argument or a directive. Throws TemplateFault if that is impossible. See docs/internals/architecture.md#templates.
  */
 export function interpolate(value: unknown, kind: TemplateKind, tag?: number): string {
   if (kind === 'json') return jsonText(value, tag);
@@ -35,7 +35,7 @@ function scalarText(value: unknown, tag: number | undefined): string {
   throw new TemplateFault(`the value is ${what}, but a string, number or boolean is needed`, undefined, undefined, tag);
 }
 
-/** In JSON a word is a whole value. */
+/** Unlike the other syntaxes, this one also accepts lists and objects. */
 function jsonText(value: unknown, tag: number | undefined): string {
   const text = JSON.stringify(value) as string | undefined;
   if (text !== undefined) return text;
@@ -66,13 +66,12 @@ const WORDS: Readonly<Record<Exclude<OutputKind, 'resources'>, (text: string, ta
   text: (text) => text,
 };
 
-/** YAML's own marks inside of a string: where they stand outside of its quotes, they begin or end something. */
+/** Characters that are YAML syntax outside quotes, and those that YAML forbids or reads as a line break. */
 const YAML_MARKS = /[[\]{},]|[:#](?=[ "])|(?<=[ "])[:#]|[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
 /**
- * One JSON scalar, which is one scalar of YAML too; control characters are escaped in it. Where the template has put it
- * into quotes of its own its text stands outside of all quotes: so it holds nothing that could begin a field there, and
- * the document can't be read, instead of being read otherwise.
+ * Writes a JSON scalar, which is valid YAML too. A template that wrongly adds quotes produces `""text""`, which leaves the
+ * text unquoted. YAML syntax in the text is escaped, so that this mistake is a parse error and cannot inject a field.
  */
 function jsonScalar(value: unknown, tag: number | undefined): string {
   const text = scalarText(value, tag);
@@ -86,7 +85,7 @@ export function unicodeEscape(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** Strong quotes take everything literally but their own kind. */
+/** Within single quotes, HAProxy reads every character literally except a single quote. */
 export function haproxyWord(text: string): string {
   if (PLAIN_HAPROXY.test(text)) return text;
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
@@ -100,7 +99,7 @@ function fileWord(text: string, tag: number | undefined): string {
   return text;
 }
 
-/** One word for a place where HAProxy evaluates log-format: a doubled percent sign is a plain one there. */
+/** Escapes a value for an argument that HAProxy evaluates as a log format, where `%%` is a literal percent sign. */
 export function formatWord(value: unknown): string {
   const text = scalarText(value, undefined);
   if (CONTROL.test(text)) throw refusal('contains a control character or a line break', text, undefined);

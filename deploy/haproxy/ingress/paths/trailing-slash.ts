@@ -1,5 +1,6 @@
-// With ingress-nginx compatibility, the path /docs/ does not serve /docs. The frontend appends a slash before it looks up
-// a prefix, so /docs needs an exact entry: for the string prefix /docs if there is one, and otherwise for a redirect.
+// In NGINX, the path /docs/ does not match a request for /docs. In the frontend it would, because the frontend appends a
+// slash to the request before it looks up a prefix. So a class with ingress-nginx compatibility gets an exact entry for
+// /docs. That entry leads to the route with the string prefix /docs if there is one, and otherwise to a redirect.
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { ownerOf } from '../../common/claims.js';
 import { canaryFields, type RouteReader } from '../canary/backends.js';
@@ -12,20 +13,21 @@ export const ADD_SLASH = 'add-slash';
 
 export interface SlashEntry {
   host: string;
-  /** Without the slash. */
+  /** The path of the exact entry, which has no trailing slash. */
   path: string;
   backend: string;
-  /** Follows the backend in the entry's value. */
+  /** The canary's fields, which are appended to the backend in the entry's value. */
   canary?: string;
   /** The route that needs the entry. */
   route: PathRule;
 }
 
-// The entries share `separateLimit` with the tables of regular expressions, which only a plan with `regex` has.
+// The characters that an Ingress's entries may take. Its tables of regular expressions count toward the same
+// `separateLimit`, so an Ingress that has those gets less.
 const MAX_LENGTH = 900000;
 const MAX_LENGTH_BESIDE_TABLES = 20000;
 
-/** An entry that does not fit is left out, and the route with the slash then serves its path. */
+/** The exact entries of one Ingress. Those over the limit are dropped, and /docs/ then serves /docs too. */
 export function slashEntries(instance: RouteReader, plan: IngressPlan | undefined): SlashEntry[] {
   if (!plan?.nginx) return [];
   let room = plan.regex ? MAX_LENGTH_BESIDE_TABLES : MAX_LENGTH;
@@ -37,7 +39,7 @@ export function slashEntries(instance: RouteReader, plan: IngressPlan | undefine
 
 function entriesOfHost(instance: RouteReader, plan: IngressPlan, host: string, routes: PathRule[]): SlashEntry[] {
   const { shared } = instance;
-  // Another namespace's expression has no entries here, whatever its claim.
+  // The rank of the Ingress that serves a path. A prefix that is matched as a regular expression is in another map, so it does not count.
   const winner = (path: string, exact = false): Rank | undefined => {
     const rank = shared.select('routing', 'route', routeKey(host, { exact, path }));
     return rank !== undefined && !exact && usesRegex({ shared }, rank, host) ? undefined : rank;
@@ -59,7 +61,7 @@ function entriesOfHost(instance: RouteReader, plan: IngressPlan, host: string, r
       const canary = canaryFields(instance, plan, routeKey(host, route), route.backend);
       return [{ host, path, route, backend: backendNameAt(plan, route.backend), canary }];
     }
-    // If the path with the slash is a prefix too, that route decides.
+    // No redirect is added if a route serves /docs. An exact /docs/ also leaves the entry to a prefix /docs/.
     const isTaken = winner(path, true) ?? winner(path) ?? (route.exact ? winner(route.path) : undefined);
     return isTaken ? [] : [{ host, path, route, backend: ADD_SLASH }];
   });
