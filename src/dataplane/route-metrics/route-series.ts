@@ -1,6 +1,6 @@
 import { Counter, Histogram, type Registry } from 'prom-client';
-import { STATUS_CLASSES } from './worker-connection.js';
 import { routeParts } from '../../config/shipped-contract.js';
+import { STATUS_CLASSES } from './worker-connection.js';
 
 const LABELS = ['object_namespace', 'object_kind', 'object_name', 'service_namespace', 'service_name'] as const;
 type Labels = Record<(typeof LABELS)[number], string>;

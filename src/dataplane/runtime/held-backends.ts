@@ -1,6 +1,12 @@
 // A backend is held while the worker may send it requests that the published files would refuse. A held backend gets no
 // new server, so a Pod that starts after an access rule is never reached without that rule.
-import { CANARY_BACKEND, hostOf, locationOf, objectOfAuxiliaryBackend, objectOfBackend } from '../../config/shipped-contract.js';
+import {
+  CANARY_BACKEND,
+  hostOf,
+  locationOf,
+  objectOfAuxiliaryBackend,
+  objectOfBackend,
+} from '../../config/shipped-contract.js';
 import { accessRulesOf } from './access-rules.js';
 import { bindsOf, changedVerification } from './client-verification.js';
 import { parseCrtList } from './crt-list.js';

@@ -1,4 +1,10 @@
-import { endpointOfServer, namespaceOfBackend, routeParts, SPAN_FIELDS, SPAN_SAMPLE } from '../../config/shipped-contract.js';
+import {
+  endpointOfServer,
+  namespaceOfBackend,
+  routeParts,
+  SPAN_FIELDS,
+  SPAN_SAMPLE,
+} from '../../config/shipped-contract.js';
 import type { BackendNames } from '../route-metrics/backend-names.js';
 import { matchedPath } from './http-route.js';
 import { errorTypeOf } from './span-error.js';
