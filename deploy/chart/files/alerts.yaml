@@ -1,4 +1,4 @@
-# Prometheus alerting rules. They expect the target labels `namespace` and `pod`. See docs/guides/monitoring.md.
+# Prometheus alerting rules. They expect the target labels `namespace` and `pod`. See docs/guides/alerts.md.
 groups:
   - name: rendergate
     rules:
@@ -11,6 +11,7 @@ groups:
           summary: A replica has not finished its first render.
           description: >-
             {{ $labels.namespace }}/{{ $labels.pod }} cannot judge reviews. Its /readyz?verbose shows what it waits for.
+          runbook: docs/guides/alerts.md#rendergatecoldrenderstuck
       - alert: RendergateReviewsUnjudged
         expr: sum by (namespace) (rate(rendergate_unjudged_reviews_total[5m])) > 0
         for: 10m
@@ -21,6 +22,7 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} answers reviews with 503 or 504. The reason label of
             rendergate_reviews_total gives the cause.
+          runbook: docs/guides/alerts.md#rendergatereviewsunjudged
       - alert: RendergateWebhookUnarmed
         expr: max by (namespace) (rendergate_webhook_unarmed) == 1
         for: 10m
@@ -31,6 +33,7 @@ groups:
           description: >-
             The webhook of rendergate in {{ $labels.namespace }} is not registered or has no rules. Search the leader's
             log for "the webhook is not".
+          runbook: docs/guides/alerts.md#rendergatewebhookunarmed
       - alert: RendergateWatchForbidden
         expr: max by (namespace) (rendergate_watch_forbidden) == 1
         for: 5m
@@ -41,6 +44,7 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} may serve routes without their access policies or backend TLS. Apply the
             RBAC rules of this version. /readyz?verbose of its replicas names the kinds.
+          runbook: docs/guides/alerts.md#rendergatewatchforbidden
       - alert: RendergateObjectsQuarantined
         expr: max by (namespace) (rendergate_quarantined_objects) > 0
         for: 15m
@@ -51,6 +55,7 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} holds back {{ $value }} object(s). List them with
             kubectl get events -A --field-selector reason=Quarantined.
+          runbook: docs/guides/alerts.md#rendergateobjectsquarantined
       - alert: RendergateProxyStale
         expr: rendergate_proxy_stale == 1
         for: 5m
@@ -61,6 +66,7 @@ groups:
           description: >-
             {{ $labels.namespace }}/{{ $labels.pod }} may route to Pods that no longer exist. /readyz?verbose of its
             follow container gives the cause.
+          runbook: docs/guides/alerts.md#rendergateproxystale
       - alert: RendergateFollowerDown
         # The follower is restarted inside its container, so Kubernetes reports no crash loop.
         expr: >-
@@ -73,6 +79,7 @@ groups:
           description: >-
             {{ $labels.namespace }}/{{ $labels.pod }} serves without updates. The log of its follow container gives the
             cause.
+          runbook: docs/guides/alerts.md#rendergatefollowerdown
       - alert: RendergateProxyOnFallback
         expr: rendergate_proxy_fallback == 1
         for: 2m
@@ -83,6 +90,7 @@ groups:
           description: >-
             {{ $labels.namespace }}/{{ $labels.pod }} could not start from the newest configuration, and serves older
             routes and endpoints. The log of its haproxy container gives the cause.
+          runbook: docs/guides/alerts.md#rendergateproxyonfallback
       - alert: RendergateReconcileFailing
         expr: max by (namespace) (rendergate_reconcile_failing) == 1
         for: 10m
@@ -93,6 +101,7 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} cannot watch, render, check or deploy. /readyz?verbose of its replicas
             gives the cause.
+          runbook: docs/guides/alerts.md#rendergatereconcilefailing
       - alert: RendergateNoLeader
         expr: max by (namespace) (rendergate_leader) == 0
         for: 5m
@@ -101,6 +110,7 @@ groups:
         annotations:
           summary: No replica publishes the configuration.
           description: Check the server Pods and the Lease rendergate in {{ $labels.namespace }}.
+          runbook: docs/guides/alerts.md#rendergatenoleader
       - alert: RendergateLeaderNotSeen
         expr: min by (namespace) (rendergate_leader_seen_seconds) > 120
         labels:
@@ -110,6 +120,7 @@ groups:
           description: >-
             The routes, endpoints and certificates of the proxies in {{ $labels.namespace }} are frozen. Check the server
             Pods and the API server.
+          runbook: docs/guides/alerts.md#rendergateleadernotseen
       - alert: RendergateNoServer
         # Only followers export the first metric, and only servers the second.
         expr: count by (namespace) (rendergate_proxy_stale) unless count by (namespace) (rendergate_cold)
@@ -121,6 +132,7 @@ groups:
           description: >-
             Reviewed writes fail, and the proxies in {{ $labels.namespace }} get no updates. Check the Deployment
             rendergate.
+          runbook: docs/guides/alerts.md#rendergatenoserver
       - alert: RendergateConfigRejected
         expr: max by (namespace) (rendergate_config_rejected) == 1
         for: 5m
@@ -131,6 +143,7 @@ groups:
           description: >-
             Replicas in {{ $labels.namespace }} keep using the last accepted configuration.
             /readyz?verbose gives the cause.
+          runbook: docs/guides/alerts.md#rendergateconfigrejected
       - alert: RendergateAuditFailed
         expr: sum by (namespace) (increase(rendergate_audit_disagreements_total[1h])) > 0
         labels:
@@ -140,6 +153,7 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} quarantines the cause. Search its log for "audit failed" and
             "audit failure resolved".
+          runbook: docs/guides/alerts.md#rendergateauditfailed
       - alert: RendergateAuditStuck
         expr: max by (namespace) (rendergate_audit_failing) == 1
         for: 15m
@@ -150,6 +164,7 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} cannot finish an audit or repair what it found. /readyz?verbose of its
             replicas gives the cause.
+          runbook: docs/guides/alerts.md#rendergateauditstuck
       - alert: RendergateKeysStale
         expr: max by (namespace, url) (rendergate_url_stale_seconds) > 0
         for: 15m
@@ -160,6 +175,7 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} cannot fetch or use {{ $labels.url }}. Tokens of new keys get a 401, and
             revoked keys stay valid. Search the server's log for that URL.
+          runbook: docs/guides/alerts.md#rendergatekeysstale
       - alert: RendergateLimitTableFull
         expr: max by (namespace) (haproxy_sticktable_used{name=~"limits-.*"}) > 200000
         for: 5m
@@ -170,6 +186,7 @@ groups:
           description: >-
             A proxy in {{ $labels.namespace }} drops the counters of idle clients, who then get a new burst. Look for the
             rate-limited backend with the most requests.
+          runbook: docs/guides/alerts.md#rendergatelimittablefull
       - alert: RendergateProxyNearlyFull
         # Clients get three quarters of maxconn, so this is 80% of their limit.
         expr: >-
@@ -183,6 +200,7 @@ groups:
           description: >-
             {{ $labels.namespace }}/{{ $labels.pod }} refuses new clients at the limit. Add replicas, or raise
             haproxy.resources.limits.memory.
+          runbook: docs/guides/alerts.md#rendergateproxynearlyfull
       - alert: RendergateDownloadsRefused
         expr: >-
           rate(haproxy_frontend_responses_denied_total[2m]) > 0
@@ -195,3 +213,4 @@ groups:
           description: >-
             {{ $labels.namespace }}/{{ $labels.pod }} answers some downloads with 503. Add replicas, or raise
             haproxy.resources.limits.memory.
+          runbook: docs/guides/alerts.md#rendergatedownloadsrefused
