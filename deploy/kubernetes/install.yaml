@@ -1269,7 +1269,7 @@ metadata:
     app.kubernetes.io/name: rendergate
     app.kubernetes.io/component: server
   annotations:
-    rendergate.dev/image: rendergate:0.3.0
+    rendergate.dev/image: rendergate:0.4.0
 data:
   rendergate.yaml: |
     apiVersion: rendergate.dev/v1alpha1
@@ -1384,7 +1384,7 @@ spec:
               app.kubernetes.io/component: server
       initContainers:
         - name: checker
-          image: rendergate:0.3.0
+          image: rendergate:0.4.0
           restartPolicy: Always
           command:
             - perl
@@ -1434,7 +1434,7 @@ spec:
               mountPath: /tmp
       containers:
         - name: rendergate
-          image: rendergate:0.3.0
+          image: rendergate:0.4.0
           args:
             - serve
             - --kube
@@ -1794,7 +1794,7 @@ spec:
               app.kubernetes.io/component: haproxy
       containers:
         - name: haproxy
-          image: rendergate:0.3.0
+          image: rendergate:0.4.0
           command:
             - sh
             - -c
@@ -1988,7 +1988,7 @@ spec:
             - name: master
               mountPath: /var/run/haproxy-master
         - name: follow
-          image: rendergate:0.3.0
+          image: rendergate:0.4.0
           args:
             - follow
             - --kube
