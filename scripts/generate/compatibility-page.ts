@@ -16,7 +16,7 @@ export function compatibilityPage(): string {
 An IngressClass with the annotation \`rendergate.dev/compatibility: ingress-nginx\` serves Ingresses that were written for
 ingress-nginx. It reads the [annotations below](#supported-annotations), and a host with TLS gets a 308 redirect and HSTS by
 default. Other classes are not affected. To find the differences that affect your Ingresses, and to translate the
-ConfigMap of ingress-nginx, see [Moving from ingress-nginx](../guides/migrate.md).
+ConfigMap of ingress-nginx, see [Move from ingress-nginx](../guides/migrate.md).
 
 ## Supported annotations
 

@@ -92,6 +92,30 @@ it('docs/reference/settings.md lists the keys of the shipped extraContext', () =
   );
 });
 
+it('gives each alert its own entry', () => {
+  const { rules } = parse(read('deploy/chart/files/alerts.yaml')).groups[0];
+  const entries = captures(prose('docs/guides/alerts.md'), /^## (.+)/gm);
+  expect(rules.map(({ alert, annotations }) => [alert, annotations.runbook])).toEqual(
+    entries.map((entry) => [entry, `docs/guides/alerts.md#${anchorOf(entry)}`]),
+  );
+});
+
+describe('length', () => {
+  const wordsOf = (page: string): number => read(page).match(/\S+/g)?.length ?? 0;
+
+  it('of the pages for developers and operators, without the generated ones, is at most 50,000 words', () => {
+    const [sections] = read('docs/README.md').split('## Template authors');
+    const pages = captures(sections, /^- .*\]\((\w.+)\)/gm).map((link) => join('docs', link));
+    const written = pages.filter((page) => !read(page).includes('<!-- Generated'));
+    expect(written).toContain('docs/guides/troubleshooting.md');
+    expect(written.reduce((sum, page) => sum + wordsOf(page), 0)).toBeLessThanOrEqual(50_000);
+  });
+
+  it('of the upgrade page is under 800 words', () => {
+    expect(wordsOf('docs/guides/upgrade.md')).toBeLessThan(800);
+  });
+});
+
 it('keeps internal terms out of the pages for operators', () => {
   const pages = PAGES.filter((page) => page !== 'CONTRIBUTING.md' && !page.startsWith('docs/internals/'));
   const uses = pages.flatMap((page) =>

@@ -14,12 +14,18 @@ const FENCE = /^```(\w*)(?: title="(.+)")?\n([^]*?)^```$/gm;
 /** The manual, as paths from the project root. */
 export const PAGES: readonly string[] = [
   'README.md',
+  'CHANGELOG.md',
   'CONTRIBUTING.md',
   ...readdirSync(join(PROJECT_ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`),
 ].filter((path) => path.endsWith('.md'));
 
 /** The page whose commands need a cluster. */
 export const TUTORIAL = 'docs/getting-started/first-ingress.md';
+
+/** The pages that need a cluster with rendergate. All build on the first. The login has a test of its own. */
+export const TASKS = [
+  ...new Set(['docs/tasks/expose.md', ...PAGES.filter((page) => page.startsWith('docs/tasks/'))]),
+].filter((page) => page !== 'docs/tasks/browser-login.md');
 
 export function read(path: string): string {
   return readFileSync(join(PROJECT_ROOT, path), 'utf8');

@@ -17,10 +17,14 @@ export function save(directory: string, name: string, text: string): void {
 /**
  * Does what the reader of a page does: saves the blocks that have a title, and runs each `$` line of the `console` blocks.
  * A command's output must contain the lines below it, where `...` stands for omitted lines.
+ * Each command gets a new shell, so `definitions` has the aliases and collects the variables. Share it to continue a page.
  */
-export async function followPage(page: string, directory: string, bash: Bash): Promise<void> {
-  // Each command gets a new shell, so aliases and variables are defined again.
-  const definitions = [...ALIASES];
+export async function followPage(
+  page: string,
+  directory: string,
+  bash: Bash,
+  definitions = [...ALIASES],
+): Promise<void> {
   for (const { language, title, text } of codeBlocks(page)) {
     if (title !== undefined) save(directory, title, text);
     if (language !== 'console') continue;

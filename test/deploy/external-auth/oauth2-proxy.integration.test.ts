@@ -21,7 +21,7 @@ import { type Answer, type Ask, send } from '../site.js';
 import { issue } from '../tls-objects.js';
 import { nginxClass, protectedIngress } from './objects.js';
 
-const GUIDE = 'docs/guides/browser-login.md';
+const GUIDE = 'docs/tasks/browser-login.md';
 const HOST = 'shop.example.com';
 const SECRETS: Record<string, string> = {
   OAUTH2_PROXY_CLIENT_SECRET: 'secret',
