@@ -2,7 +2,7 @@ import tseslint from 'typescript-eslint';
 import { layers } from './scripts/eslint-layers.mjs';
 
 export default tseslint.config(
-  { ignores: ['dist/', 'node_modules/', 'deploy/haproxy/*.d.ts'] },
+  { ignores: ['dist/', 'node_modules/', 'site/.vitepress/{cache,dist}/', 'deploy/haproxy/*.d.ts'] },
   ...tseslint.configs.recommended,
   {
     rules: {
