@@ -45,7 +45,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https', 'http')", replace: "'inner', 'http')" },
     ],
     message: /"status":307/,
-    seed: 92,
   },
   {
     what: 'access: reloads: a new Pod is served before its rules',
@@ -256,8 +255,8 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   {
     what: 'access: jwt: an option without keys leaves the route open',
     file: `${JWT}/trust.ts`,
-    find: 'OPTIONS.some((option)',
-    replace: 'OPTIONS.slice(0, 2).some((option)',
+    find: 'OPTIONS.every((option)',
+    replace: 'OPTIONS.slice(0, 2).every((option)',
     message: /a rule that cannot be enforced/,
     seed: 2,
   },
