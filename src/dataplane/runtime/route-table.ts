@@ -35,8 +35,9 @@ export class RouteTable {
     }
   }
 
+  /** The entries of a listener, or those of a host without a listener. An Ingress and a Gateway can have the same host. */
   entriesOf(name: string): Entry[] {
-    return [...(this.#byName.get(name) ?? []), ...(this.base?.entriesOf(name) ?? [])];
+    return this.#entriesNaming(name).filter(([key]) => [name, ''].includes(locationOf(key).listener));
   }
 
   /** The backends that a value leads to, directly or through other entries. */
@@ -54,11 +55,16 @@ export class RouteTable {
   /** The backends that can have the requests of a new key until it runs: those of its host on a path above or below it. */
   backendsAround(key: string): string[] {
     const { listener, path } = locationOf(key);
-    return this.entriesOf(hostOf(key)).flatMap(([otherKey, value]) => {
+    return this.#entriesNaming(hostOf(key)).flatMap(([otherKey, value]) => {
       const other = locationOf(otherKey);
       const overlaps = other.listener === listener && (path.startsWith(other.path) || other.path.startsWith(path));
       return overlaps ? this.#namedBy(value) : [];
     });
+  }
+
+  #entriesNaming(name: string): Entry[] {
+    const inherited = this.base === undefined ? [] : this.base.#entriesNaming(name);
+    return [...(this.#byName.get(name) ?? []), ...inherited];
   }
 
   #namedBy(value: string): string[] {

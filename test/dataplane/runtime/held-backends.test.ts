@@ -40,6 +40,8 @@ const paths = (lines) => ({ 'paths.map': `${lines}\nother.test/ other\n` });
 const WAITING = 'defaults unrelated\n';
 const guarded = (address = '10.0.3.1') => `backend admin from base\n${DENY}\nserver s ${address}:80\n`;
 const users = (hash) => ({ web: 'http-request auth unless { http_auth(staff) }', more: `userlist staff\n${hash}\n` });
+/** `web` serves an Ingress, and `other` a Gateway's route with the same host. */
+const SHARED_HOST = { 'paths.map': 'web.test/ web\n=web.test@edge/ 1|other\n', 'blocked.map': 'web.test web.test\n' };
 const block = (line) => `# begin access-neutral\n${line}\n# end access-neutral`;
 
 test.each([
@@ -59,6 +61,14 @@ test.each([
     { ...paths('*.w.test/ web'), list: 'a.pem [verify required ca-file ca.pem] *.w.test\n' },
     { list: 'a.pem [verify required ca-file ca.pem] *.w.test\na.pem a.w.test\n' },
     ['other'],
+  ],
+  ['the removal of a host that a Gateway has too', SHARED_HOST, { 'blocked.map': '' }, ['other']],
+  ['the CA of a host that a Gateway has too', SHARED_HOST, { 'ca.pem': `${CA}second\n` }, ['other']],
+  [
+    'the removal of a listener',
+    { ...SHARED_HOST, 'blocked.map': '@public edge|443\n' },
+    { 'blocked.map': '' },
+    ['web'],
   ],
   ['a narrower path', {}, paths('web.test/public/ web'), ['other']],
   ['a path that moves', {}, { ...paths('web.test/ admin'), more: guarded() }, ['other']],
