@@ -4,7 +4,7 @@ import { readEndpoints } from '../../src/render/traffic/endpoints.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import * as objects from '../support/objects.js';
-import { assertNoneQuarantined, deleted, openCluster, renderCluster, shippedWith, stored } from './cluster.js';
+import { assertNoneQuarantined, deleted, openCluster, renderChecked, renderCluster, shippedWith, stored } from './cluster.js';
 import { compatibleClass } from './compatible-class.js';
 import { type Seen, startOrigin } from './origin.js';
 import { type Ask, openSite } from './site.js';
@@ -159,6 +159,20 @@ it.each([
   expect((await visit(site.https, { servername: host })).commonName).toBe(name);
   expect((await site.ask({ host })).status).toBe(status);
 });
+
+it.each([
+  ['without hosts', {}, true],
+  ['that lists it', { hosts: ['omitted.tls.test'] }, false],
+])(
+  'gives a host a certificate that covers it, or not, beside an entry %s that has no Secret',
+  async (_, entry, isGiven) => {
+    const tls = [{ hosts: ['a.tls.test'], secretName: 'wildcard' }, entry];
+    const secrets = [tlsSecret('shop/wildcard', wildcard), tlsSecret('edge/default', listed)];
+    const objects = [...classes, ...secrets, nginx('shop/tls', { rules: [root('omitted.tls.test')], tls })];
+    const files = await renderChecked(objects, { defaultCertificate: 'edge/default' });
+    expect([...files.values()].some((text) => /^certs\/shop_wildcard.pem .*omitted/m.test(text))).toBe(isGiven);
+  },
+);
 
 it('follows the cookie of another Ingress for the Service port, and does not set it', async () => {
   const first = await site.ask({ host: 'sticky.test' });

@@ -42,7 +42,10 @@ export function publishTls(
     if (entry.file.startsWith(CERTS)) shared.publish('secret', entry.secret, certificateFile(entry.secret));
     for (const host of entry.hosts) byHost.set(host, [...(byHost.get(host) ?? []), entry]);
   }
-  const listed = new Set(entries.flatMap(({ hosts }) => hosts));
+  // An empty entry only turns on TLS. It does not keep a host from a certificate that covers it.
+  const listed = new Set(
+    entries.flatMap(({ hosts, isDefault, isExplicit }) => (isDefault && !isExplicit ? [] : hosts)),
+  );
   const omitted = (nginx ? ruleHosts : []).filter(
     (host) => !listed.has(host) && !byHost.has(wildcardOf(host)) && hasWholeHost(instance, host),
   );
