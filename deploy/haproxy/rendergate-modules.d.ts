@@ -125,6 +125,7 @@ declare module 'rendergate' {
   interface AccessRule {
     type: string;
     pathRegex?: string | undefined;
+    hasOtherReadings?: boolean | undefined;
     values?: string[] | undefined;
     sources?: 'allow' | 'deny' | undefined;
     status?: number | undefined;
@@ -138,6 +139,7 @@ declare module 'rendergate' {
     hosts?: string[] | undefined;
     path?: string | undefined;
     pathRegex?: string | undefined;
+    hasOtherReadings?: boolean | undefined;
     except?: string | undefined;
     isPublic?: boolean | undefined;
     skipsDefaultRoute?: boolean | undefined;

@@ -71,6 +71,9 @@ it.each([
   ['GET', 'http://default.test/new', 'forward'],
   ['GET', 'http://denied.test//%41dmin;x', 403],
   ['GET', 'http://denied.test/a.php', 403],
+  ['GET', 'http://denied.test/a;b.php', 403],
+  ['GET', 'http://denied.test/a.php%3bx/b', 403],
+  ['GET', 'http://denied.test/a;b.txt', 'forward'],
   ['GET', 'http://denied.test/cart', 'forward'],
   ['GET', 'http://staff.test/', 403],
 ])('answers %s %s with %s', async (method, url, expected) => {

@@ -11,7 +11,10 @@ import { literalPrefix, regexGroup } from './regex.js';
 /** A sample expression for the normal form of the request's present path. It has no value if the encoding is invalid. */
 export const NORMAL_PATH = `"path,url_dec,regsub('[/\\\\\\\\]+',/,g),regsub(;[^/]*,,g),regsub(//+,/,g)"`;
 
-/** Sample expressions for a path as other servers read it. `path` gives it as it is spelled. */
+/**
+ * Sample expressions for a path as other servers read it. `path` gives it as it is spelled.
+ * src/render/traffic/path-readings.ts has the same list for `explain --url`.
+ */
 export function otherReadings(path = text`path`): SafeText[] {
   return [
     // NGINX and PHP: ";" and "\" are ordinary characters.

@@ -25,8 +25,9 @@ export interface AccessRule {
   readonly sources?: 'allow' | 'deny' | undefined;
   /** The answer to a refused client. Without it, the TLS handshake fails. */
   readonly status?: number | undefined;
-  /** As in `Action`. */
+  /** These two are as in `Action`. */
   readonly pathRegex?: string | undefined;
+  readonly hasOtherReadings?: boolean | undefined;
 }
 
 /** A redirect, a rewrite, or a refusal that does not depend on the client. */
@@ -43,6 +44,8 @@ export interface Action {
   readonly path?: string | undefined;
   /** A regular expression for the whole decoded path. */
   readonly pathRegex?: string | undefined;
+  /** `pathRegex` is also tried on the other ways in which servers read a path. */
+  readonly hasOtherReadings?: boolean | undefined;
   /** A regular expression for "METHOD TARGET". The action skips the requests that match. */
   readonly except?: string | undefined;
 }

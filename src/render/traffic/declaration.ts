@@ -165,6 +165,7 @@ const access: Type = [
     'status?': number,
     'hosts?': [text],
     'pathRegex?': text,
+    'hasOtherReadings?': flag,
   },
 ];
 const place = {
@@ -195,7 +196,8 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'actions?': [
       {
         ...{ description: text, 'status?': number, 'scheme?': scheme, 'hosts?': [text], 'path?': text },
-        ...{ 'pathRegex?': text, 'except?': text, 'skipsDefaultRoute?': flag, 'isPublic?': flag },
+        ...{ 'pathRegex?': text, 'hasOtherReadings?': flag, 'except?': text },
+        ...{ 'skipsDefaultRoute?': flag, 'isPublic?': flag },
       },
     ],
   },

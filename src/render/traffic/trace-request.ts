@@ -1,5 +1,6 @@
 import { pathKey } from '../../template/helpers.js';
 import {
+  type AccessRule,
   type Action,
   type Failure,
   failureText,
@@ -9,6 +10,7 @@ import {
 } from '../protocol/traffic.js';
 import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
 import type { Condition } from './declaration.js';
+import { otherReadings } from './path-readings.js';
 import { preflightAnswer } from './preflight.js';
 import { byPrecedence, type Listener, patternsOf, type Requests, type Route } from './router.js';
 import { Router } from './router.js';
@@ -62,8 +64,10 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
   }
   if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|%00|$)/.test(requests.path))
     return refuse({ status: 400, cause: 'the path has an invalid percent-encoding, or an element "." or ".."' });
-  const isOnPath = ({ pathRegex: source }: Pick<Action, 'pathRegex'>): boolean =>
-    source === undefined || router.matches({ source, prefix: '', isWhole: true }, requests.path);
+  const isOnPath = ({ pathRegex: source, hasOtherReadings }: Action | AccessRule): boolean => {
+    const readings = [requests.path, ...(hasOtherReadings === true ? otherReadings(path) : [])];
+    return source === undefined || readings.some((one) => router.matches({ source, prefix: '', isWhole: true }, one));
+  };
   if (answer !== undefined) {
     const actions = answer.actions.filter((action) => applies(action, request) && isOnPath(action));
     const isUnrouted = resolution.route?.record.isUnrouted === true;

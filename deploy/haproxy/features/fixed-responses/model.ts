@@ -71,13 +71,15 @@ export function deniedPathRules(responses: FixedResponse[] = []): AccessRule[] {
         status: status || undefined,
         hosts,
         pathRegex: declaredPattern(path, except),
+        hasOtherReadings: hasOtherReadings(response) || undefined,
       },
     ];
   });
 }
 
 export function fixedResponseActions(responses: FixedResponse[] = [], isPublic = false): TrafficAction[] {
-  return responses.flatMap(({ status, path, except = [], hosts, condition, newPath }): TrafficAction | [] => {
+  return responses.flatMap((response): TrafficAction | [] => {
+    const { status, path, except = [], hosts, condition, newPath } = response;
     if (newPath) return { description: `rewrite of some paths as ${newPath.value}`, hosts };
     if (status === NO_RESPONSE || (condition && path)) return [];
     const answer = status === CLOSE_CONNECTION ? 'closed connection' : `fixed ${status} response`;
@@ -90,6 +92,7 @@ export function fixedResponseActions(responses: FixedResponse[] = [], isPublic =
       isPublic: isPublic || undefined,
       status: status || 444,
       pathRegex: path && declaredPattern(path, except),
+      hasOtherReadings: hasOtherReadings(response) || undefined,
     };
   });
 }

@@ -1,0 +1,17 @@
+/**
+ * The ways in which servers read a path, besides its normal form. Each is percent-encoded, with digits in upper case.
+ * `otherReadings` in deploy/haproxy/common/path-match.ts has the same list for HAProxy.
+ */
+export function otherReadings(spelled: string): string[] {
+  const path = spelled.replace(/%[\da-f]{2}/gi, (escape) => escape.toUpperCase());
+  const withSlashes = path.replaceAll('%2F', '/');
+  const readings = [
+    // ";" and "\" are ordinary characters.
+    withSlashes,
+    // The path ends at the first ";" or null byte.
+    withSlashes.replace(/(?:;|%3B|%00).*/s, ''),
+    // An encoded slash stays encoded.
+    path.replaceAll('%2F', '%252F'),
+  ];
+  return readings.map((reading) => reading.replace(/\/{2,}/g, '/'));
+}
