@@ -4,7 +4,15 @@ import { readEndpoints } from '../../src/render/traffic/endpoints.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import * as objects from '../support/objects.js';
-import { assertNoneQuarantined, deleted, openCluster, renderChecked, renderCluster, shippedWith, stored } from './cluster.js';
+import {
+  assertNoneQuarantined,
+  deleted,
+  openCluster,
+  renderChecked,
+  renderCluster,
+  shippedWith,
+  stored,
+} from './cluster.js';
 import { compatibleClass } from './compatible-class.js';
 import { type Seen, startOrigin } from './origin.js';
 import { type Ask, openSite } from './site.js';
