@@ -18,7 +18,10 @@ export function whyNoRelease(release: string): string | undefined {
   return status === 0 ? undefined : `it needs commit ${release} in the Git history; run \`git fetch --unshallow\``;
 }
 
-/** Returns a built checkout of the release. Builds it into the user's cache once, with this checkout's node_modules. */
+/**
+ * Returns a built checkout of the release. Builds it into the user's cache once, with this checkout's node_modules.
+ * So package.json keeps the packages that only a release imports, such as @opentelemetry/exporter-trace-otlp-proto.
+ */
 export function buildRelease(release: string): string {
   const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate');
   const checkout = join(cache, `release-${release}`);
