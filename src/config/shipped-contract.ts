@@ -76,9 +76,9 @@ export function locationOf(key: string): { listener: string; path: string } {
   return { listener, path: path.toLowerCase() };
 }
 
-/** Whether `locationOf` can find a listener. It is much cheaper. */
-export function mayHaveListener(key: string): boolean {
-  return key.includes('@');
+/** The listener in such a key. Most keys have none, and are not parsed. */
+export function listenerOf(key: string): string | undefined {
+  return key.includes('@') ? locationOf(key).listener || undefined : undefined;
 }
 
 /** The fields of a map's value. */

@@ -1,6 +1,7 @@
 // Which backends the entries of maps lead to. The fields of a value name backends. Otherwise the first names the host or
 // the listener of further entries.
-import { fieldsOf, hostOf, locationOf, mayHaveListener } from '../../config/shipped-contract.js';
+import { fieldsOf, hostOf, listenerOf, locationOf } from '../../config/shipped-contract.js';
+import { groupBy } from '../../util/group-by.js';
 import { changedLines } from './difference.js';
 import { type Entry, parseMap } from './plan-map.js';
 
@@ -19,8 +20,9 @@ export function routeChanges(live: string, published: string): RouteChange[] {
 }
 
 export class RouteTable {
-  /** By host, and by listener. */
-  readonly #byName = new Map<string, Entry[]>();
+  /** By listener, or by host for a key without one. */
+  readonly #byName: ReadonlyMap<string, Entry[]>;
+  readonly #byHost: ReadonlyMap<string, Entry[]>;
 
   /** The table also has the entries of `base`. */
   constructor(
@@ -28,16 +30,13 @@ export class RouteTable {
     private readonly backends: ReadonlySet<string>,
     private readonly base?: RouteTable,
   ) {
-    for (const entry of entries) {
-      const [key] = entry;
-      this.#index(hostOf(key), entry);
-      if (mayHaveListener(key)) this.#index(locationOf(key).listener, entry);
-    }
+    this.#byName = groupBy(entries, ([key]) => listenerOf(key) ?? hostOf(key));
+    this.#byHost = groupBy(entries, ([key]) => hostOf(key));
   }
 
   /** The entries of a listener, or those of a host without a listener. An Ingress and a Gateway can have the same host. */
   entriesOf(name: string): Entry[] {
-    return this.#entriesNaming(name).filter(([key]) => [name, ''].includes(locationOf(key).listener));
+    return [...(this.#byName.get(name) ?? []), ...(this.base?.entriesOf(name) ?? [])];
   }
 
   /** The backends that a value leads to, directly or through other entries. */
@@ -55,25 +54,19 @@ export class RouteTable {
   /** The backends that can have the requests of a new key until it runs: those of its host on a path above or below it. */
   backendsAround(key: string): string[] {
     const { listener, path } = locationOf(key);
-    return this.#entriesNaming(hostOf(key)).flatMap(([otherKey, value]) => {
+    return this.#entriesOnHost(hostOf(key)).flatMap(([otherKey, value]) => {
       const other = locationOf(otherKey);
       const overlaps = other.listener === listener && (path.startsWith(other.path) || other.path.startsWith(path));
       return overlaps ? this.#namedBy(value) : [];
     });
   }
 
-  #entriesNaming(name: string): Entry[] {
-    const inherited = this.base === undefined ? [] : this.base.#entriesNaming(name);
-    return [...(this.#byName.get(name) ?? []), ...inherited];
+  #entriesOnHost(host: string): Entry[] {
+    const inherited = this.base === undefined ? [] : this.base.#entriesOnHost(host);
+    return [...(this.#byHost.get(host) ?? []), ...inherited];
   }
 
   #namedBy(value: string): string[] {
     return fieldsOf(value).filter((name) => this.backends.has(name));
-  }
-
-  #index(name: string, entry: Entry): void {
-    const entries = this.#byName.get(name);
-    if (entries === undefined) this.#byName.set(name, [entry]);
-    else entries.push(entry);
   }
 }
