@@ -64,8 +64,9 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
   }
   if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|%00|$)/.test(requests.path))
     return refuse({ status: 400, cause: 'the path has an invalid percent-encoding, or an element "." or ".."' });
+  const allReadings = [...new Set([requests.path, ...otherReadings(path)])];
   const isOnPath = ({ pathRegex: source, hasOtherReadings }: Action | AccessRule): boolean => {
-    const readings = [requests.path, ...(hasOtherReadings === true ? otherReadings(path) : [])];
+    const readings = hasOtherReadings === true ? allReadings : [requests.path];
     return source === undefined || readings.some((one) => router.matches({ source, prefix: '', isWhole: true }, one));
   };
   if (answer !== undefined) {
