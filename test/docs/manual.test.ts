@@ -7,14 +7,8 @@ import { documentOfValues } from '../../src/install/installed-config.js';
 import { parseValues } from '../../src/install/values.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { cliReference } from '../../scripts/generate/cli-reference.js';
+import { githubSlug } from '../../site/.vitepress/github-markdown.mjs';
 import { captures, PAGES, prose, read, yamlExamples } from './pages.js';
-
-function anchorOf(heading: string): string {
-  return heading
-    .toLowerCase()
-    .replace(/[^\w -]/g, '')
-    .replaceAll(' ', '-');
-}
 
 function isBroken(target: string): boolean {
   const [path = '', anchor] = target.split('#');
@@ -22,7 +16,7 @@ function isBroken(target: string): boolean {
   return (
     anchor !== undefined &&
     !captures(prose(path), /^#+ (.+)/gm)
-      .map(anchorOf)
+      .map(githubSlug)
       .includes(anchor)
   );
 }
@@ -96,7 +90,7 @@ it('gives each alert its own entry', () => {
   const { rules } = parse(read('deploy/chart/files/alerts.yaml')).groups[0];
   const entries = captures(prose('docs/guides/alerts.md'), /^## (.+)/gm);
   expect(rules.map(({ alert, annotations }) => [alert, annotations.runbook])).toEqual(
-    entries.map((entry) => [entry, `docs/guides/alerts.md#${anchorOf(entry)}`]),
+    entries.map((entry) => [entry, `docs/guides/alerts.md#${githubSlug(entry)}`]),
   );
 });
 
