@@ -55,10 +55,15 @@ it('does not take a missing directory for a verdict', async () => {
 onLinux('runs the next program in the shell that waits, replaces a dead one, and leaves none behind', async () => {
   const others = waitingShells();
   const ownShells = () => waitingShells().filter((pid) => !others.includes(pid));
+  // The kernel can show an empty command line for a moment after spawn has returned.
+  const nextShell = async () => {
+    await until(() => ownShells().length > 0);
+    return ownShells()[0];
+  };
   await run('/bin/pwd', []);
-  const [first] = ownShells();
+  const first = await nextShell();
   expect(await run('/bin/sh', ['-c', 'echo $$'])).toBe(`${first}\n`);
-  const [second] = ownShells();
+  const second = await nextShell();
   process.kill(second, 'SIGKILL');
   await until(() => !readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').includes(`${second} `));
   expect(await run('/bin/pwd', [])).toBe('/\n');
