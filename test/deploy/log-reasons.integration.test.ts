@@ -24,7 +24,8 @@ const objects = [
   ...service('shop', 'web', origin.port),
   ...service('shop', 'down'),
   ...service('shop', 'dead', deadPort),
-  secret('shop/users', { auth: 'ann:$5$saltsalt$gOjOtoMpVhru2uyjeJSEc/JaLQWOXMNmlOnj6T4AtC.' }),
+  // Not a crypt(3) hash: HAProxy warns if loading one takes 10 ms, which any does on a busy machine.
+  secret('shop/users', { auth: 'ann:$apr1$s$bHQMM1UunWFj8XWEuTGlW.' }),
   named('open', OPEN),
   named('empty', OPEN, 'down'),
   named('missing', OPEN, 'gone'),
