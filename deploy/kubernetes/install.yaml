@@ -1841,9 +1841,12 @@ spec:
               stop() {
                 [ -z "$loading" ] || say 'stopped while loading; if the startup probe failed, raise haproxy.startupTimeoutSeconds'
                 [ -n "$pid" ] || exit 1
-                kill -USR1 "$pid"
+                # HAProxy discards the signal while it loads, and a reload after the signal starts a new worker.
+                while kill -USR1 "$pid"; do sleep 2; done >/dev/null 2>&1 &
                 wait "$pid"
-                exit $?
+                status=$?
+                kill $! 2>/dev/null
+                exit "$status"
               }
               trap stop TERM INT USR1
 

@@ -1,9 +1,12 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
+import { constants } from 'node:os';
 import { join } from 'node:path';
+import { text as readAll } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
 import { Registry } from 'prom-client';
@@ -319,6 +322,49 @@ describe('a proxy started by start-haproxy.sh', () => {
       expect(await proxy.updater.needsReload(signal)).toBe(true);
       await proxy.updater.reload(signal);
       expect(await proxy.reloads()).toBe(2);
+    });
+  });
+
+  describe('when it is told to stop', () => {
+    function isPending(pid, name) {
+      const [, mask] = /^ShdPnd:\s+(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
+      return (BigInt(`0x${mask}`) & (1n << BigInt(constants.signals[name] - 1))) !== 0n;
+    }
+
+    it('ends although HAProxy is in the middle of a reload', async () => {
+      const proxy = await startProxy();
+      await proxy.serves('open', 'first');
+      await proxy.reload();
+      const master = Number(readFileSync(`${proxy.socket}.pid`, 'utf8'));
+      // The master blocks SIGUSR1 and then waits for its configuration, which is a pipe.
+      const file = join(proxy.output, 'current/haproxy.cfg');
+      const config = readFileSync(file);
+      rmSync(file);
+      execFileSync('mkfifo', [file]);
+      process.kill(master, 'SIGUSR2');
+      const pipe = await open(file, 'w');
+      proxy.child.kill('SIGUSR1');
+      await until(() => isPending(master, 'SIGUSR1'), WAIT_MS, 'the signal');
+      await pipe.writeFile(config);
+      await pipe.close();
+      expect(await proxy.ended).toEqual([0, null]);
+      expect(proxy.log().match(/Loading success/g)).toHaveLength(3);
+    });
+
+    it('lets an open request finish, and ends although a reload follows', async () => {
+      const proxy = await startProxy();
+      await proxy.serves('open', 'first');
+      const client = connect(proxy.http, '127.0.0.1');
+      const answer = readAll(client);
+      client.write('GET / HTTP/1.1\r\n');
+      await until(async () => /^http,FRONTEND,,,1,/m.test(await proxy.ask('@1 show stat')), WAIT_MS, 'the connection');
+      proxy.child.kill('SIGUSR1');
+      await until(() => proxy.log().includes('Exiting Master process'), WAIT_MS);
+      await proxy.ask('reload');
+      await until(() => /Loading success[^]*Loading success[^]*Exiting Master/.test(proxy.log()), WAIT_MS, 'the stop');
+      client.write('Host: open.test\r\n\r\n');
+      expect(await answer).toMatch(/^HTTP\/1.1 200 [^]*first$/);
+      expect(await proxy.ended).toEqual([0, null]);
     });
   });
 
