@@ -26,9 +26,10 @@ describe('An Ingress of half a megabyte', () => {
     const rules = Array.from({ length: MANY }, (_, at) => ({ host: `h${at}` }));
     const tls = Array.from({ length: MANY }, () => ({ secretName: 'missing' }));
     const change = ingress({ rules, tls });
-    // The product exceeds this even on a fast machine.
-    const body = { without: [], change, timeoutMs: 10_000, expiresAt: Date.now() + 60_000 };
+    const body = { without: [], change, timeoutMs: 100_000, expiresAt: Date.now() + 100_000 };
     const { render } = await host.request('review', body);
     expect(render.kind).toBe('rendered');
+    // The product exceeds this even on a fast machine.
+    expect(render.cpuMs).toBeLessThan(10_000);
   });
 });

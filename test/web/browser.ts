@@ -50,7 +50,8 @@ export async function launchPlayground(...options: string[]): Promise<Playground
 
 /** The text of the Verdict pane, once it describes the last edit. */
 export function verdictOf(page: Page): Promise<string> {
-  return page.locator('[aria-label=Verdict][aria-busy=false]').innerText();
+  // A render's limit counts CPU time, so on a busy machine it can outlast Playwright's 30 seconds. Jest's limit applies.
+  return page.locator('[aria-label=Verdict][aria-busy=false]').innerText({ timeout: 0 });
 }
 
 export async function accessibilityViolations(page: Page): Promise<string[]> {
