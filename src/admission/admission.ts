@@ -178,18 +178,21 @@ export class Admission {
     reviewed: ReviewedChange,
     call: Omit<JudgeCall, 'reviewed' | 'leaveOut' | 'backlog'>,
   ): Promise<Judgement> {
-    const entry = { namespace: reviewed.change.namespace, receivedAt: call.receivedAt };
+    const { receivedAt, deadline } = call;
+    const entry = { namespace: reviewed.change.namespace, receivedAt, budgetMs: Math.round(deadline - receivedAt) };
+    const shed = this.#pending.shedOnArrival(entry);
+    if (shed !== undefined) return withoutWork(shed);
     this.#pending.add(entry);
-    try {
-      return await this.#judge.judge({ reviewed, ...call });
-    } catch (error) {
-      const text = error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'unknown';
-      this.options.onInternalError?.(text);
-      const fix = 'retry; if it persists, report a bug with the rendergate log';
-      return withoutWork(unjudged('internal', unjudgedMessage('internal error in rendergate', fix)));
-    } finally {
-      this.#pending.delete(entry);
-    }
+    const judgement = await this.#judge.judge({ reviewed, ...call }).catch((error: unknown) => this.#onBug(error));
+    this.#pending.close(entry, judgement.decision);
+    return judgement;
+  }
+
+  #onBug(error: unknown): Judgement {
+    const text = error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'unknown';
+    this.options.onInternalError?.(text);
+    const fix = 'retry; if it persists, report a bug with the rendergate log';
+    return withoutWork(unjudged('internal', unjudgedMessage('internal error in rendergate', fix)));
   }
 
   /** In `warn` mode, every change is still judged, but a rejection becomes a warning. */

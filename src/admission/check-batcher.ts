@@ -70,7 +70,6 @@ export class CheckBatcher {
       seats,
       serve: (job) => this.#serve(job),
       shed: (job, overload) => job.finish({ kind: 'shed', ...overload }),
-      turnsOf: (jobs) => new Set(jobs.map(({ cohort }) => cohort)).size,
     });
   }
 

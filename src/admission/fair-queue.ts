@@ -1,5 +1,5 @@
 import { MAX_TIMER_MS } from '../util/max-timer.js';
-import { median, percentile } from '../util/statistics.js';
+import { median } from '../util/statistics.js';
 
 export interface QueuedJob {
   /** Empty for a cluster-scoped object. */
@@ -20,8 +20,6 @@ export interface FairQueueOptions<Job> {
   readonly serve: (job: Job) => Promise<boolean>;
   /** Answers a job that would not finish in time. */
   readonly shed: (job: Job, overload: Overload) => void;
-  /** How many turns these jobs need, if some can share one. */
-  readonly turnsOf?: (jobs: readonly Job[]) => number;
 }
 
 /** The jobs of one namespace. */
@@ -37,15 +35,12 @@ interface Flow<Job> {
 const WAIT_SHARE = 2 / 3;
 /** A job starts only if this multiple of the usual duration is left. */
 const HEADROOM = 1.25;
-/** Estimates use the durations of the last turns, and are 0 until there are enough. */
+/** The usual duration is the median of the last turns, and 0 until there are enough. */
 const SAMPLES = { min: 5, max: 15 };
-/** The turns before such a pause belong to other work, and would have a burst of cheap jobs shed. */
-const FORGET_AFTER_IDLE_MS = 5_000;
 
 /**
  * Shares the render thread or the checker between namespaces by start-time fair queuing: the namespace that has used the least
- * time goes next. A job that would wait too long is shed, at once if that can be foreseen
- * (docs/internals/architecture.md#scheduling).
+ * time goes next. A job that has waited too long is shed (docs/internals/architecture.md#scheduling).
  */
 export class FairQueue<Job extends QueuedJob> {
   readonly #flows = new Map<string, Flow<Job>>();
@@ -54,7 +49,6 @@ export class FairQueue<Job extends QueuedJob> {
   readonly #durations: number[] = [];
   #virtualTime = 0;
   #running = 0;
-  #lastEndedAt = 0;
 
   constructor(private readonly options: FairQueueOptions<Job>) {}
 
@@ -69,13 +63,12 @@ export class FairQueue<Job extends QueuedJob> {
 
   /** A job that finds a free seat always starts, so an estimate that is too high corrects itself. */
   add(job: Job): void {
-    if (this.#running === 0 && performance.now() - this.#lastEndedAt > FORGET_AFTER_IDLE_MS) this.#durations.length = 0;
     const flow = this.#flowOf(job);
     if (this.#running < this.options.seats) return this.#start(job, flow);
     const position = flow.waiting.findLastIndex(({ deadline }) => deadline <= job.deadline) + 1;
     flow.waiting.splice(position, 0, job);
     const maxWaitMs = this.#maxWaitMs(job);
-    if (this.#expectedWaitMs(flow, position) > maxWaitMs) return this.#shed(job);
+    if (maxWaitMs < 0) return this.#shed(job);
     const timer = setTimeout(() => this.#shed(job), Math.min(maxWaitMs, MAX_TIMER_MS));
     this.#timers.set(job, timer);
   }
@@ -103,21 +96,11 @@ export class FairQueue<Job extends QueuedJob> {
 
   #maxWaitMs({ deadline }: Job): number {
     const leftMs = deadline - performance.now();
-    return Math.min(leftMs * WAIT_SHARE, leftMs - HEADROOM * this.#estimate(median));
+    return Math.min(leftMs * WAIT_SHARE, leftMs - HEADROOM * this.#usualMs());
   }
 
-  /** Each other namespace gets as many turns as the job's own. The estimate is optimistic, because the timer corrects that. */
-  #expectedWaitMs(own: Flow<Job>, position: number): number {
-    const { seats, turnsOf = (jobs) => jobs.length } = this.options;
-    const ownTurns = turnsOf(own.waiting.slice(0, position + 1));
-    const others = [...this.#flows.values()].filter((flow) => flow !== own);
-    const ahead = others.flatMap(({ waiting }) => waiting.slice(0, ownTurns));
-    const turns = turnsOf([...own.waiting.slice(0, position + 1), ...ahead]) - 1;
-    return (turns * this.#estimate((durations) => percentile(durations, 0.25))) / seats;
-  }
-
-  #estimate(statistic: (durations: readonly number[]) => number): number {
-    return this.#durations.length < SAMPLES.min ? 0 : statistic(this.#durations);
+  #usualMs(): number {
+    return this.#durations.length < SAMPLES.min ? 0 : median(this.#durations);
   }
 
   #shed(job: Job): void {
@@ -128,7 +111,7 @@ export class FairQueue<Job extends QueuedJob> {
 
   /** The flow is charged in advance, so that it does not take every free seat. */
   #start(job: Job, flow: Flow<Job>): void {
-    const advanceMs = Math.max(1, this.#estimate(median));
+    const advanceMs = Math.max(1, this.#usualMs());
     const started = performance.now();
     this.#virtualTime = Math.max(this.#virtualTime, flow.startTag);
     flow.startTag = this.#virtualTime + advanceMs;
@@ -136,8 +119,7 @@ export class FairQueue<Job extends QueuedJob> {
     this.#running++;
     this.remove(job);
     void this.options.serve(job).then((hasWorked) => {
-      this.#lastEndedAt = performance.now();
-      const durationMs = this.#lastEndedAt - started;
+      const durationMs = performance.now() - started;
       if (hasWorked && this.#durations.push(durationMs) > SAMPLES.max) this.#durations.shift();
       flow.startTag += durationMs - advanceMs;
       flow.running--;

@@ -1,18 +1,35 @@
+import type { Decision } from './decision.js';
 import type { Overload } from './fair-queue.js';
 
 export interface OpenReview {
   readonly namespace: string;
   readonly receivedAt: number;
+  readonly budgetMs: number;
+}
+
+/** A namespace, for as long as it has open reviews. */
+interface NamespaceLoad {
+  open: number;
+  /** Reviews that got a verdict. */
+  judged: number;
+  /** How fast they got one while the review that closed last was open. */
+  judgedPerMs: number;
+  /** Of the reviews that a queue has shed, the one that had the most time. */
+  shed?: { readonly budgetMs: number; readonly decision: Decision };
 }
 
 /** From this share of the limit on, the remaining places are kept for namespaces with few reviews. */
 const CROWDED_SHARE = 0.9;
+/** An overloaded namespace keeps as many reviews open as get a verdict in this share of a budget. */
+const BACKLOG_SHARE = 1 / 3;
+/** These measure the rate anew after a stall, in which it was 0. */
+const MIN_OPEN = 4;
 
 /** The reviews that are waiting or being judged, which `admission.queueLength` limits. */
 export class OpenReviews {
   /** Oldest first. */
-  readonly #reviews = new Set<OpenReview>();
-  readonly #counts = new Map<string, number>();
+  readonly #reviews = new Map<OpenReview, { readonly load: NamespaceLoad; readonly judgedBefore: number }>();
+  readonly #loads = new Map<string, NamespaceLoad>();
 
   constructor(private readonly limit: number) {}
 
@@ -21,31 +38,45 @@ export class OpenReviews {
   }
 
   get oldest(): OpenReview | undefined {
-    return this.#reviews.values().next().value;
+    return this.#reviews.keys().next().value;
   }
 
   add(review: OpenReview): void {
-    this.#reviews.add(review);
-    this.#counts.set(review.namespace, this.#countOf(review.namespace) + 1);
+    const load = this.#loads.get(review.namespace) ?? { open: 0, judged: 0, judgedPerMs: 0 };
+    load.open++;
+    this.#loads.set(review.namespace, load);
+    this.#reviews.set(review, { load, judgedBefore: load.judged });
   }
 
-  delete(review: OpenReview): void {
+  close(review: OpenReview, decision: Decision): void {
+    const entry = this.#reviews.get(review);
+    if (entry === undefined) return;
+    const { load, judgedBefore } = entry;
+    const { namespace, receivedAt, budgetMs } = review;
     this.#reviews.delete(review);
-    const count = this.#countOf(review.namespace) - 1;
-    if (count > 0) this.#counts.set(review.namespace, count);
-    else this.#counts.delete(review.namespace);
+    if (--load.open === 0) this.#loads.delete(namespace);
+    if (decision.kind !== 'unjudged') load.judged++;
+    load.judgedPerMs = (load.judged - judgedBefore) / Math.max(1, performance.now() - receivedAt);
+    if (decision.reason === 'overload' && budgetMs >= (load.shed?.budgetMs ?? 0)) load.shed = { budgetMs, decision };
   }
 
   /** Undefined if there is a place for another review of the namespace. One share is kept for a namespace that has none yet. */
   overloadFor(namespace: string): Overload | undefined {
     if (this.size < this.limit * CROWDED_SHARE) return undefined;
-    const share = this.limit / (this.#counts.size + 1);
-    if (this.size < this.limit && this.#countOf(namespace) < share) return undefined;
-    const [busyNamespace] = [...this.#counts].reduce((most, next) => (next[1] > most[1] ? next : most));
+    const share = this.limit / (this.#loads.size + 1);
+    if (this.size < this.limit && (this.#loads.get(namespace)?.open ?? 0) < share) return undefined;
+    const [busyNamespace] = [...this.#loads].reduce((most, next) => (next[1].open > most[1].open ? next : most));
     return { busyNamespace };
   }
 
-  #countOf(namespace: string): number {
-    return this.#counts.get(namespace) ?? 0;
+  /**
+   * The answer to a review that should not start, because its render would take CPU time from those that can finish. That needs
+   * proof: a review of its namespace with as much time was shed. The first turns of a burst are slow, so they predict nothing.
+   */
+  shedOnArrival({ namespace, budgetMs }: OpenReview): Decision | undefined {
+    const load = this.#loads.get(namespace);
+    if (load?.shed === undefined || budgetMs > load.shed.budgetMs) return undefined;
+    const maxOpen = Math.max(MIN_OPEN, load.judgedPerMs * budgetMs * BACKLOG_SHARE);
+    return load.open < maxOpen ? undefined : load.shed.decision;
   }
 }

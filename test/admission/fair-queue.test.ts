@@ -1,28 +1,37 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { FairQueue, type QueuedJob } from '../../src/admission/fair-queue.js';
 import { OpenReviews } from '../../src/admission/open-reviews.js';
+import { overloaded } from '../../src/admission/overload.js';
 
 const BUDGET_MS = 8_000;
 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-/** A queue on a simulated clock. Each job records how and when it ended. */
+/** A queue behind the open reviews, on a simulated clock. Each job records how and when it ended. */
 function simulation(seats = 1) {
-  const end = (job, outcome, more = {}) =>
-    Object.assign(job, { outcome, ms: performance.now() - (job.deadline - BUDGET_MS), ...more });
+  const reviews = new OpenReviews(Infinity);
+  const end = (job, outcome, decision) => {
+    reviews.close(job, decision);
+    Object.assign(job, { outcome, ms: performance.now() - job.receivedAt, busyNamespace: decision.busyNamespace });
+  };
   const queue = new FairQueue<QueuedJob & { costMs: number }>({
     seats,
     serve: async (job) => {
       await new Promise((resolve) => setTimeout(resolve, job.costMs));
-      end(job, performance.now() <= job.deadline ? 'done' : 'late');
+      end(job, performance.now() <= job.deadline ? 'done' : 'late', { kind: 'allowed', reason: 'passed' });
       return true;
     },
-    shed: (job, overload) => end(job, 'shed', overload),
+    shed: (job, overload) => end(job, 'shed', overloaded('the checker', job.namespace, overload)),
   });
-  const send = (namespace, costMs, deadline = performance.now() + BUDGET_MS) => {
-    const job = { namespace, costMs, deadline };
-    queue.add(job);
+  const send = (namespace, costMs, budgetMs = BUDGET_MS) => {
+    const receivedAt = performance.now();
+    const job = { namespace, costMs, receivedAt, budgetMs, deadline: receivedAt + budgetMs };
+    const decision = reviews.shedOnArrival(job);
+    if (decision === undefined) {
+      reviews.add(job);
+      queue.add(job);
+    } else end(job, 'shed', decision);
     return job;
   };
   /** Open-loop load: `tick` is called at this rate, however slowly the jobs end. */
@@ -47,7 +56,7 @@ describe.each([2, 5])('at %d times its capacity, a queue', (factor) => {
     expect(withOutcome(jobs, 'late')).toEqual([]);
   });
 
-  it('sheds on arrival once it knows what a job takes, and names the busy namespace', async () => {
+  it('sheds on arrival once a job has waited in vain, and names the busy namespace', async () => {
     const { send, run } = simulation();
     const jobs = [];
     await run(2 * factor, 30, () => jobs.push(send('busy', 500)));
@@ -77,6 +86,43 @@ describe('a queue', () => {
     expect(withOutcome(burst, 'done')).toHaveLength(200);
   });
 
+  it('does not shed a burst that fits for its first turns, which compete with its arrival', async () => {
+    const { send, run } = simulation();
+    const burst = [];
+    await run(200, 1, (at) => burst.push(send('shop', at < 8 ? 80 : 20)));
+    expect(withOutcome(burst, 'done')).toHaveLength(200);
+  });
+
+  it('does not shed a burst that fits for a job that had less time', async () => {
+    const { send, run } = simulation();
+    const burst = [send('shop', 200)];
+    const deletion = send('shop', 20, 150);
+    await run(200, 1, () => burst.push(send('shop', 20)));
+    expect(deletion.outcome).toBe('shed');
+    expect(withOutcome(burst, 'done')).toEqual(burst);
+  });
+
+  it.each([
+    ['a stall', (at) => (at === 0 ? 7_000 : 20)],
+    ['costly jobs', (at) => (at < 400 ? 500 : 20)],
+  ])('stops shedding a steady stream soon after %s', async (_, costOf) => {
+    const { send, run } = simulation();
+    const jobs = [];
+    await run(40, 30, (at) => jobs.push(send('shop', costOf(at))));
+    expect(withOutcome(jobs, 'shed')).not.toEqual([]);
+    expect(withOutcome(jobs.slice(40 * 16), 'shed')).toEqual([]);
+  });
+
+  it("does not shed a burst for another namespace's overload", async () => {
+    const { send, run } = simulation();
+    const burst = [];
+    await run(10, 30, (at) => {
+      send('busy', 500);
+      if (at === 200) burst.push(...Array.from({ length: 100 }, () => send('shop', 20)));
+    });
+    expect(withOutcome(burst, 'done')).toHaveLength(100);
+  });
+
   it('shares time, not turns', async () => {
     const { send, run } = simulation();
     const [slow, quick] = [[], []];
@@ -103,7 +149,7 @@ describe('a queue', () => {
   it('runs the next step of an older review first, and not a job that was removed', async () => {
     const { queue, send } = simulation();
     const [, removed, newer] = [send('shop', 100), send('shop', 100), send('shop', 100)];
-    const older = send('shop', 100, performance.now() + 4_000);
+    const older = send('shop', 100, 4_000);
     queue.remove(removed);
     await jest.advanceTimersByTimeAsync(200);
     expect([older.outcome, newer.outcome]).toEqual(['done', undefined]);

@@ -68,6 +68,25 @@ describe('a busy checker', () => {
     await Promise.all(busy);
   });
 
+  it('sheds further reviews of that namespace before their render, until it has caught up', async () => {
+    const checker = new GatedChecker();
+    world = await openRooted({ config: renderConfig(), checker });
+    checker.hold();
+    const waiting = ['a', 'b', 'c', 'd'].map((name) => postIn('busy', name, name));
+    await until(() => checker.runs === 1);
+    const hurried = { timeout: '3s' };
+    expect(await postIn('busy', 'e', 'e', hurried)).toMatchObject({ reason: 'overload' });
+    const review = jest.spyOn(world.runtime.host, 'review');
+    const reply = await postIn('busy', 'f', 'f', hurried);
+    expect(reply).toMatchObject({ code: 503, reason: 'overload', retryAfterSeconds: 2 });
+    expect(reply.message).toContain('most of the waiting reviews are of the namespace busy');
+    expect(review).not.toHaveBeenCalled();
+    const bystander = postIn('shop', 'web', 'web');
+    checker.open();
+    await Promise.all(waiting);
+    expect([await bystander, await postIn('busy', 'f', 'f')]).toMatchObject([{ allowed: true }, { allowed: true }]);
+  });
+
   it("does not keep a valid review behind another namespace's invalid ones", async () => {
     const checker = new GatedChecker(oneAtATime);
     world = await openRooted({ config: renderConfig(), checker });
