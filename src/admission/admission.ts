@@ -18,7 +18,7 @@ import type { JudgeCall } from './judge-call.js';
 import { Ledger } from './ledger.js';
 import { coldMessage, noRootMessage, unjudgedMessage, warnModeWarning, warningLine, withBypass } from './messages.js';
 import { OpenReviews } from './open-reviews.js';
-import { queueFull } from './overload.js';
+import { overloaded, queueFull } from './overload.js';
 import type { ReviewRecord } from './review-record.js';
 import { rawLabel, type ReviewedChange, scopeOf } from './reviewed-change.js';
 
@@ -180,8 +180,8 @@ export class Admission {
   ): Promise<Judgement> {
     const { receivedAt, deadline } = call;
     const entry = { namespace: reviewed.change.namespace, receivedAt, budgetMs: Math.round(deadline - receivedAt) };
-    const shed = this.#pending.shedOnArrival(entry);
-    if (shed !== undefined) return withoutWork(shed);
+    const overload = this.#pending.shedOnArrival(entry);
+    if (overload !== undefined) return withoutWork(overloaded('the server', entry.namespace, overload));
     this.#pending.add(entry);
     const judgement = await this.#judge.judge({ reviewed, ...call }).catch((error: unknown) => this.#onBug(error));
     this.#pending.close(entry, judgement.decision);

@@ -7,7 +7,7 @@ const RETRY_AFTER_SECONDS = 2;
 
 /** The answer to a review that was shed. */
 export function overloaded(
-  resource: 'the render thread' | 'the checker',
+  resource: 'the render thread' | 'the checker' | 'the server',
   namespace: string,
   overload: Overload,
 ): Decision {

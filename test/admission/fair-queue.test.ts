@@ -27,11 +27,11 @@ function simulation(seats = 1) {
   const send = (namespace, costMs, budgetMs = BUDGET_MS) => {
     const receivedAt = performance.now();
     const job = { namespace, costMs, receivedAt, budgetMs, deadline: receivedAt + budgetMs };
-    const decision = reviews.shedOnArrival(job);
-    if (decision === undefined) {
+    const overload = reviews.shedOnArrival(job);
+    if (overload === undefined) {
       reviews.add(job);
       queue.add(job);
-    } else end(job, 'shed', decision);
+    } else end(job, 'shed', overloaded('the server', namespace, overload));
     return job;
   };
   /** Open-loop load: `tick` is called at this rate, however slowly the jobs end. */
