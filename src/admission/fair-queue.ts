@@ -37,6 +37,8 @@ const WAIT_SHARE = 2 / 3;
 const HEADROOM = 1.25;
 /** The usual duration is the median of the last turns, and 0 until there are enough. */
 const SAMPLES = { min: 5, max: 15 };
+/** The turns before such a pause belong to other work, and would have a burst of cheap jobs shed. */
+const FORGET_AFTER_IDLE_MS = 5_000;
 
 /**
  * Shares the render thread or the checker between namespaces by start-time fair queuing: the namespace that has used the least
@@ -49,6 +51,7 @@ export class FairQueue<Job extends QueuedJob> {
   readonly #durations: number[] = [];
   #virtualTime = 0;
   #running = 0;
+  #lastEndedAt = 0;
 
   constructor(private readonly options: FairQueueOptions<Job>) {}
 
@@ -63,6 +66,7 @@ export class FairQueue<Job extends QueuedJob> {
 
   /** A job that finds a free seat always starts, so an estimate that is too high corrects itself. */
   add(job: Job): void {
+    if (this.#running === 0 && performance.now() - this.#lastEndedAt > FORGET_AFTER_IDLE_MS) this.#durations.length = 0;
     const flow = this.#flowOf(job);
     if (this.#running < this.options.seats) return this.#start(job, flow);
     const position = flow.waiting.findLastIndex(({ deadline }) => deadline <= job.deadline) + 1;
@@ -119,7 +123,8 @@ export class FairQueue<Job extends QueuedJob> {
     this.#running++;
     this.remove(job);
     void this.options.serve(job).then((hasWorked) => {
-      const durationMs = performance.now() - started;
+      this.#lastEndedAt = performance.now();
+      const durationMs = this.#lastEndedAt - started;
       if (hasWorked && this.#durations.push(durationMs) > SAMPLES.max) this.#durations.shift();
       flow.startTag += durationMs - advanceMs;
       flow.running--;

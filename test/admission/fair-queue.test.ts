@@ -78,9 +78,9 @@ describe.each([2, 5])('at %d times its capacity, a queue', (factor) => {
 });
 
 describe('a queue', () => {
-  it('does not shed a burst of cheap jobs for the slow ones before a pause', async () => {
+  it.each([500, 7_000])('does not shed a burst of cheap jobs for those of %d ms before a pause', async (costMs) => {
     const { send, run } = simulation();
-    await run(2, 10, () => send('busy', 500));
+    await run(1_000 / costMs, costMs / 50, () => send('busy', costMs));
     const burst = Array.from({ length: 200 }, () => send('other', 10));
     await jest.advanceTimersByTimeAsync(BUDGET_MS);
     expect(withOutcome(burst, 'done')).toHaveLength(200);
