@@ -4,21 +4,25 @@ import type { ScopePolicy } from '../check/scope-policy.js';
 import type { VerdictCache } from '../check/verdict-cache.js';
 import type { RenderConfig } from '../config/render-config.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
+import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { answerReview, recordOf } from './answer.js';
 import { Backlog } from './backlog.js';
 import { BadObjects } from './bad-objects.js';
 import { CheckBatcher } from './check-batcher.js';
+import { type Attempt, ContinuedReviews, KEPT_MS } from './continued-reviews.js';
 import { budgetOf } from './deadline.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { type Decision, denied, type Judgement, unjudged, withoutWork } from './decision.js';
 import { admitUnjudged } from './fail-open.js';
 import { Judge } from './judge.js';
-import type { JudgeCall } from './judge-call.js';
+import { endsInTime, type ReviewRequest } from './judge-call.js';
 import { Ledger } from './ledger.js';
 import { coldMessage, noRootMessage, unjudgedMessage, warnModeWarning, warningLine, withBypass } from './messages.js';
-import { OpenReviews } from './open-reviews.js';
-import { overloaded, queueFull } from './overload.js';
+import { RenderQueue } from './render-queue.js';
+import { RetryDelays } from './retry-delays.js';
+import { ReviewLine } from './review-line.js';
+import { ReviewProgress } from './review-progress.js';
 import type { ReviewRecord } from './review-record.js';
 import { rawLabel, type ReviewedChange, scopeOf } from './reviewed-change.js';
 
@@ -28,6 +32,8 @@ export interface AdmissionOptions {
   readonly checker: Checker;
   readonly verdicts: VerdictCache;
   readonly policy: ScopePolicy;
+  /** The time that a check of the whole output may take. Default: `check.timeout`. */
+  readonly fullCheckTimeoutMs?: () => number | undefined;
   /** Called once for each review, for the log and the metrics. */
   readonly onReview: (record: ReviewRecord) => void;
   /** Why the newest render was not accepted, if it was not. */
@@ -55,6 +61,10 @@ export interface ReviewHttpCall {
  */
 const FAIL_OPEN_WAIT_MS = 1_000;
 
+const BEHIND = withoutWork(
+  unjudged('late', unjudgedMessage('earlier reviews are waiting', 'retry; give rendergate more CPU if it persists')),
+);
+
 /**
  * Answers an AdmissionReview (docs/internals/architecture.md#admission): decodes it, determines its scope and deadline, and judges
  * it. Never rejects: after an internal error the review is not judged.
@@ -64,13 +74,19 @@ export class Admission {
   readonly backlog: Backlog;
   readonly #judge: Judge;
   readonly #bad = new BadObjects();
-  readonly #pending: OpenReviews;
+  readonly #line: ReviewLine;
+  readonly #continued: ContinuedReviews;
+  readonly #retryDelays = new RetryDelays();
 
   constructor(private readonly options: AdmissionOptions) {
     const { host, checker, verdicts, policy, config } = options;
-    const batcher = (seats: number): CheckBatcher => new CheckBatcher(host, checker, verdicts, policy, seats);
-    const batchers = { regular: batcher(slotsPerLane(config.check.concurrency)), widened: batcher(1) };
-    this.#pending = new OpenReviews(config.admission.queueLength);
+    const slowLimits = () => ({ isSlow: true, timeoutMs: options.fullCheckTimeoutMs?.() ?? config.check.timeoutMs });
+    const batchers = {
+      regular: new CheckBatcher(host, checker, verdicts, policy, slotsPerLane(config.check.concurrency)),
+      slow: new CheckBatcher(host, checker, verdicts, policy, 1, slowLimits),
+    };
+    this.#line = new ReviewLine(config.admission.queueLength);
+    this.#continued = new ContinuedReviews(host, (request, progress) => this.#start(request, progress));
     // A new render thread starts with an empty ledger. That is safe, because the ledger only makes reviews stricter.
     this.ledger = new Ledger({
       remember: (body) => host.tell('remember', body),
@@ -79,8 +95,10 @@ export class Admission {
     this.backlog = new Backlog(host);
     this.#judge = new Judge({
       host,
+      checker,
       policy,
       batchers,
+      renders: new RenderQueue(host, this.ledger, config.admission),
       ledger: this.ledger,
       backlog: this.backlog,
       bad: this.#bad,
@@ -90,7 +108,12 @@ export class Admission {
   }
 
   get queueLength(): number {
-    return this.#pending.size;
+    return this.#line.places.size;
+  }
+
+  /** Stops the reviews that go on in the background. */
+  close(): void {
+    this.#continued.close();
   }
 
   /** The watch has delivered these changes, and `revision` includes them. */
@@ -128,8 +151,7 @@ export class Admission {
     if (scope.kind === 'refused') return { label, judgement: withoutWork(denied('request', scope.message, 400)) };
     const { host, config, renderProblem } = this.options;
     const isDeletion = request.operation === 'DELETE';
-    const overload = this.#overload(scope.change.change.namespace, isDeletion);
-    if (overload !== undefined) return { label, judgement: overload };
+    if (isDeletion && this.#isBehind()) return { label, judgement: BEHIND };
     if (call.failsOpen === true && (!host.rooted || host.rendersCold)) {
       const waitMs =
         isDeletion || renderProblem?.() !== undefined ? 0 : Math.min(FAIL_OPEN_WAIT_MS, this.#budget(call));
@@ -139,9 +161,14 @@ export class Admission {
     // A deletion is only reviewed for its warnings.
     const maxMs = isDeletion ? config.admission.renderTimeoutMs + FAIL_OPEN_WAIT_MS : Infinity;
     const deadline = call.receivedAt + Math.min(this.#budget(call), maxMs);
-    const judgement = await host.withRenders((handles) => this.judge(scope.change, { ...call, deadline, handles }));
+    const { user } = request;
+    const willRetry = call.failsOpen !== true && !isDeletion && config.admission.mode === 'enforce';
+    const withDelay = willRetry ? this.#retryDelays.open(user, label) : undefined;
+    const asked = { reviewed: scope.change, user, deadline, receivedAt: call.receivedAt, signal: call.signal };
+    const judgement = await this.#continued.judge(asked, willRetry);
     const isCold = ['late', 'overload', 'backlog'].includes(judgement.decision.reason) && host.rendersCold;
-    return { label, judgement: isCold ? { ...judgement, decision: this.#whyCold() } : judgement };
+    const decision = isCold ? this.#whyCold() : judgement.decision;
+    return { label, judgement: { ...judgement, decision: withDelay?.(decision) ?? decision } };
   }
 
   #budget({ timeout }: ReviewHttpCall): number {
@@ -149,14 +176,9 @@ export class Admission {
     return Math.min(budgetOf(timeout, admission), admission.budgetMs);
   }
 
-  #overload(namespace: string, isDeletion: boolean): Judgement | undefined {
-    const { size, oldest } = this.#pending;
-    const overload = this.#pending.overloadFor(namespace);
-    if (overload !== undefined) return withoutWork(queueFull(size, namespace, overload));
-    const isSlow = isDeletion && oldest !== undefined && performance.now() - oldest.receivedAt > FAIL_OPEN_WAIT_MS;
-    if (!isSlow) return undefined;
-    const fix = 'retry; give rendergate more CPU if it persists';
-    return withoutWork(unjudged('late', unjudgedMessage('earlier reviews are waiting', fix)));
+  #isBehind(): boolean {
+    const oldest = [...this.#line.places].find(({ progress }) => !progress.isLong);
+    return oldest !== undefined && performance.now() - oldest.receivedAt > FAIL_OPEN_WAIT_MS;
   }
 
   #whyCold(): Decision {
@@ -173,19 +195,36 @@ export class Admission {
     return unjudged('cold', coldMessage(progress, host.coldForMs, host.firstCheckSeconds));
   }
 
-  /** Judges a change, and adds it to the ledger if it is admitted. The judgement's render lives as long as `call.handles`. */
+  /**
+   * Judges a change for an offline command, and adds it to the ledger if it is admitted. Where the webhook would let a client retry,
+   * this waits. The judgement's render lives as long as `call.handles`.
+   */
   async judge(
     reviewed: ReviewedChange,
-    call: Omit<JudgeCall, 'reviewed' | 'leaveOut' | 'backlog'>,
+    call: Omit<ReviewRequest, 'reviewed' | 'user'> & { readonly handles: RenderHandles },
   ): Promise<Judgement> {
-    const { receivedAt, deadline } = call;
-    const entry = { namespace: reviewed.change.namespace, receivedAt, budgetMs: Math.round(deadline - receivedAt) };
-    const overload = this.#pending.shedOnArrival(entry);
-    if (overload !== undefined) return withoutWork(overloaded('the server', entry.namespace, overload));
-    this.#pending.add(entry);
-    const judgement = await this.#judge.judge({ reviewed, ...call }).catch((error: unknown) => this.#onBug(error));
-    this.#pending.close(entry, judgement.decision);
+    const request = { ...call, reviewed, user: '' };
+    const { place, judgement } = this.#start(request, new ReviewProgress(call.handles));
+    if (!(await endsInTime(request, judgement)) && place.progress.isCostly) {
+      place.progress.hasMissedDeadline = true;
+      await endsInTime({ ...request, deadline: call.deadline + KEPT_MS }, judgement);
+    }
+    place.leave();
     return judgement;
+  }
+
+  #start(request: ReviewRequest, progress: ReviewProgress): Attempt {
+    const { user, receivedAt, deadline, reviewed } = request;
+    const place = this.#line.enter({ user, namespace: reviewed.change.namespace, receivedAt, deadline, progress });
+    const judge = async (): Promise<Judgement> => {
+      if (place.shedAs !== undefined) return withoutWork(place.shedAs);
+      const call = { ...request, place, signal: place.signal };
+      const judgement = await this.#judge.judge(call).catch((error: unknown) => this.#onBug(error));
+      place.leave();
+      const { decision } = judgement;
+      return decision.kind === 'unjudged' ? { ...judgement, decision: place.shedAs ?? decision } : judgement;
+    };
+    return { place, judgement: judge() };
   }
 
   #onBug(error: unknown): Judgement {
@@ -216,7 +255,7 @@ export class Admission {
   ): void {
     const totalMs = performance.now() - call.receivedAt;
     // A review that was shed counts as such even if it is admitted unchecked.
-    const busyNamespace = original.kind === 'unjudged' ? original.busyNamespace : undefined;
-    this.options.onReview(recordOf(request, { object, totalMs, busyNamespace }, judgement));
+    const busy = original.kind === 'unjudged' ? original.busy : undefined;
+    this.options.onReview(recordOf(request, { object, totalMs, ...busy }, judgement));
   }
 }

@@ -42,7 +42,7 @@ function statusOf(decision: Exclude<Judgement['decision'], { kind: 'allowed' }>)
 
 export function recordOf(
   request: Pick<AdmissionRequest, 'uid'> & Partial<AdmissionRequest>,
-  about: Pick<ReviewRecord, 'object' | 'totalMs' | 'busyNamespace'>,
+  about: Pick<ReviewRecord, 'object' | 'totalMs' | 'busyUser' | 'busyNamespace'>,
   judgement: Judgement,
 ): ReviewRecord {
   const { decision, warnings, executed, checkerRuns, phasesMs } = judgement;

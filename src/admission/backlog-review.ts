@@ -4,12 +4,12 @@ import type { Backlog } from './backlog.js';
 import { ALLOWED_FAULTY, type Judgement, unjudged, withoutWork } from './decision.js';
 import { type JudgeCall, withinDeadline } from './judge-call.js';
 import { unjudgedMessage } from './messages.js';
-import type { RenderQueue, RenderReply } from './render-queue.js';
+import type { RenderQueue } from './render-queue.js';
 
 /** What the judge does for one review. */
 interface ReviewSteps {
   readonly renders: RenderQueue;
-  review(call: JudgeCall, rendered?: RenderReply): Promise<Judgement>;
+  review(call: JudgeCall, rendered?: ReviewReply): Promise<Judgement>;
   outcomeOf(call: JudgeCall, reply: ReviewReply): Promise<'passed' | 'refused' | undefined>;
 }
 
@@ -38,17 +38,18 @@ export async function reviewCurrent(
 /** Undefined if the verdict depends on what reconcile will quarantine. */
 async function reviewOnBacklog(given: JudgeCall, steps: ReviewSteps): Promise<Judgement | undefined> {
   const call: JudgeCall = { ...given, backlog: 'include' };
+  const withoutChange: JudgeCall = { ...given, backlog: 'alone' };
   const { included: reply, alone } = await steps.renders.renderOnBacklog(call);
   if (reply.backlog === 'undecided') return undefined;
   // The review's own check would not see the text that it replaces, which reconcile may quarantine.
-  if (reply.backlog === 'rewrites' && (await steps.outcomeOf(call, alone)) !== 'passed') return undefined;
+  if (reply.backlog === 'rewrites' && (await steps.outcomeOf(withoutChange, alone)) !== 'passed') return undefined;
   const judgement = await steps.review(call, reply);
   const { kind, reason } = judgement.decision;
   // The quarantine that excuses a fault is that of the accepted root.
   if (ALLOWED_FAULTY.has(reason) || (kind === 'denied' && reply.own !== undefined)) return undefined;
   if (kind !== 'denied') return judgement;
   // If the backlog passes by itself, reconcile will quarantine none of it.
-  return (await steps.outcomeOf(call, alone)) === 'passed' ? judgement : undefined;
+  return (await steps.outcomeOf(withoutChange, alone)) === 'passed' ? judgement : undefined;
 }
 
 function onBacklog({ reviewed, receivedAt }: JudgeCall): Judgement {

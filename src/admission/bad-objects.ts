@@ -1,6 +1,6 @@
-import { hash } from 'node:crypto';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import { setLast } from '../util/set-last.js';
+import { contentDigest } from './reviewed-change.js';
 
 const LIFETIME_MS = 10 * 60 * 1000;
 const MAX_ENTRIES = 1_000;
@@ -16,16 +16,12 @@ export class BadObjects {
 
   remember(change: ObjectChange, reason: string): void {
     // Keeps the entries in order of expiry.
-    setLast(this.#entries, digestOf(change), { until: this.now() + LIFETIME_MS, reason }, MAX_ENTRIES);
+    setLast(this.#entries, contentDigest(change), { until: this.now() + LIFETIME_MS, reason }, MAX_ENTRIES);
   }
 
   reasonFor(change: ObjectChange): string | undefined {
     if (this.#entries.size === 0) return undefined;
-    const entry = this.#entries.get(digestOf(change));
+    const entry = this.#entries.get(contentDigest(change));
     return entry !== undefined && entry.until > this.now() ? entry.reason : undefined;
   }
-}
-
-function digestOf(change: ObjectChange): string {
-  return hash('sha256', `${change.alias} ${change.namespace}/${change.name} ${change.text ?? ''}`);
 }

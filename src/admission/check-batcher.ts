@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Checker, CheckOutcome } from '../check/checker.js';
+import type { Checker, CheckOutcome, CheckRequest } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { refKey } from '../render/protocol/keys.js';
@@ -7,7 +7,7 @@ import type { ObjectRef } from '../render/protocol/objects.js';
 import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
 import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
-import { FairQueue, type Overload, type QueuedJob } from './fair-queue.js';
+import { type QueuedJob, TurnQueue } from './turn-queue.js';
 
 interface PlannedRender {
   readonly render: number;
@@ -15,28 +15,26 @@ interface PlannedRender {
   readonly plan: PlannedCheck;
 }
 
-export interface CheckJob extends PlannedRender {
+export interface CheckJob extends PlannedRender, QueuedJob {
   /** The reviewed object. If a shared check blames it, its review is checked alone. */
   readonly object: ObjectRef;
   readonly shareable: boolean;
-  readonly isDryRun: boolean;
-  /** The `performance.now()` at which the signal aborts. */
-  readonly deadline: number;
   readonly signal: AbortSignal;
 }
 
 export interface CheckedJob {
-  readonly outcome: CheckOutcome | ({ readonly kind: 'shed' } & Overload);
+  readonly outcome: CheckOutcome;
   /** Checker processes that this job waited for. */
   readonly runs: number;
 }
 
-interface Waiting extends CheckJob, QueuedJob {
+interface Waiting extends CheckJob {
+  readonly namespace: string;
   runs: number;
   /** Only jobs of one cohort share a run. */
   cohort: symbol;
   isFinished: boolean;
-  finish(outcome: CheckedJob['outcome']): void;
+  finish(outcome: CheckOutcome): void;
 }
 
 /** The cohort of the jobs that have not tried to share a run yet. */
@@ -57,7 +55,7 @@ const ABORTED: CheckOutcome = {
  * a stream of invalid changes cannot keep a valid one waiting.
  */
 export class CheckBatcher {
-  readonly #queue: FairQueue<Waiting>;
+  readonly #queue: TurnQueue<Waiting>;
 
   constructor(
     private readonly host: RenderHost,
@@ -65,12 +63,9 @@ export class CheckBatcher {
     private readonly verdicts: VerdictCache,
     private readonly policy: Pick<ScopePolicy, 'plan'>,
     seats = 1,
+    private readonly limits?: () => Pick<CheckRequest, 'isSlow' | 'timeoutMs'>,
   ) {
-    this.#queue = new FairQueue({
-      seats,
-      serve: (job) => this.#serve(job),
-      shed: (job, overload) => job.finish({ kind: 'shed', ...overload }),
-    });
+    this.#queue = new TurnQueue(seats, (job) => this.#serve(job));
   }
 
   get length(): number {
@@ -117,14 +112,12 @@ export class CheckBatcher {
     return `shared ${this.#key(planned)}`;
   }
 
-  /** Returns whether the checker ran. */
-  async #serve(first: Waiting): Promise<boolean> {
+  async #serve(first: Waiting): Promise<void> {
     // Lets reviews that arrive in the same turn of the event loop share the run.
     await nextTurn();
-    const group = [first, ...this.#queue.waiting.filter(({ cohort }) => cohort === first.cohort)].filter(isOpen);
+    const group = groupOf(first, this.#queue.waiting);
     const [job, second] = group;
-    if (job === undefined) return false;
-    const { runs } = job;
+    if (job === undefined) return;
     for (const member of group) this.#queue.remove(member);
     try {
       if (second === undefined) await this.#single(job);
@@ -134,7 +127,6 @@ export class CheckBatcher {
       const message = error instanceof Error ? error.message : String(error);
       for (const member of group) member.finish({ kind: 'unavailable', reason: 'failed', message, durationMs: 0 });
     }
-    return job.runs > runs;
   }
 
   /** Queues the jobs again, each list as a new cohort. */
@@ -159,8 +151,7 @@ export class CheckBatcher {
 
   async #shared(group: readonly Waiting[], handles: RenderHandles): Promise<void> {
     const renders = group.map((job) => job.render);
-    const dryRuns = group.filter((job) => job.isDryRun).map((job) => job.render);
-    const combined = await this.host.combine({ renders, dryRuns, timeoutMs: COMBINE_TIMEOUT_MS }, handles);
+    const combined = await this.host.combine({ renders, timeoutMs: COMBINE_TIMEOUT_MS }, handles);
     const [alone, sharing] = partition(group, (job) => combined.alone.includes(job.render));
     this.#divide(...singly(alone));
     if (combined.render === undefined) return this.#divide(...halves(sharing));
@@ -208,11 +199,20 @@ export class CheckBatcher {
     const files = () => this.host.request('checkFiles', { render, scope: plan.scope });
     for (const member of members) member.runs++;
     const outcome = await untilAllAbort(members, (signal) =>
-      this.checker.check({ files, lane: 'admission', plan, signal }),
+      this.checker.check({ files, lane: 'admission', plan, signal, ...this.limits?.() }),
     );
     this.verdicts.put(this.#key(planned), outcome);
     return outcome;
   }
+}
+
+/** The jobs that share the turn of `first`. A user with more jobs than its sender would make that turn slow, and waits for its own. */
+function groupOf(first: Waiting, waiting: readonly Waiting[]): readonly Waiting[] {
+  const cohort = [first, ...waiting.filter((job) => job.cohort === first.cohort)];
+  const counts = new Map<string, number>();
+  const countOf = ({ place }: Waiting): number => counts.get(place.user) ?? 0;
+  for (const job of cohort) counts.set(job.place.user, countOf(job) + 1);
+  return cohort.filter((job) => isOpen(job) && countOf(job) <= countOf(first));
 }
 
 function isOpen({ isFinished }: Waiting): boolean {

@@ -1,7 +1,7 @@
 import type { PlannedCheck } from '../check/scope-policy.js';
 import type { TracedFault } from '../render/protocol/messages.js';
 import type { ObjectRef } from '../render/protocol/objects.js';
-import type { PhaseTimes } from './review-record.js';
+import type { PhaseTimes, ReviewRecord } from './review-record.js';
 
 /**
  * The outcome of a review. A denial and a failure to judge are kept apart, so that clients retry only the latter
@@ -19,7 +19,7 @@ export type Decision =
       readonly message: string;
       readonly retryAfterSeconds: number;
       /** Set if the review was shed. */
-      readonly busyNamespace?: string;
+      readonly busy?: Pick<ReviewRecord, 'busyUser' | 'busyNamespace'>;
     };
 
 export interface Judgement {

@@ -1,35 +1,40 @@
-import type { RenderHandles } from '../render/host/render-handles.js';
 import type { BacklogUse } from '../render/protocol/messages.js';
 import type { ObjectRef } from '../render/protocol/objects.js';
 import { limitOf, unlessAborted } from '../util/limited-signal.js';
+import type { Place } from './review-line.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
-export interface JudgeCall {
+export interface ReviewRequest {
   readonly reviewed: ReviewedChange;
+  readonly user: string;
   /** `performance.now()` of the request's headers, and of the end of its budget. */
   readonly receivedAt: number;
   readonly deadline: number;
   readonly signal: AbortSignal;
-  /** Owns the review's renders. */
-  readonly handles: RenderHandles;
+}
+
+/** The work for a request. Its signal is that of its place, so it can outlast the request. */
+export interface JudgeCall extends ReviewRequest {
+  readonly place: Place;
   /** Other tenants' objects whose latent faults the change exposes. */
   readonly leaveOut?: readonly ObjectRef[];
   readonly backlog?: BacklogUse;
 }
 
-/** Time for a render that is stopped at the deadline to report that. */
+/** Time for a step that is stopped at the deadline to report that. */
 const GRACE_MS = 50;
-/** Whether the promise resolves before the review's deadline. */
-export function isInTime(call: JudgeCall, asked: Promise<unknown>): Promise<boolean> {
-  return withinDeadline(call, () => asked.then(() => true));
+
+/** Whether the work ends before the request has to be answered. */
+export function endsInTime(request: ReviewRequest, work: Promise<unknown>): Promise<boolean> {
+  return withinDeadline({ ...request, deadline: request.deadline + GRACE_MS }, () => work.then(() => true));
 }
 
 /** The result of the work, or false at the review's deadline. */
 export async function withinDeadline(
-  { signal, deadline }: JudgeCall,
+  { signal, deadline }: ReviewRequest,
   work: (signal: AbortSignal) => Promise<boolean>,
 ): Promise<boolean> {
-  const limit = limitOf(signal, Math.max(0, deadline - performance.now()) + GRACE_MS);
+  const limit = limitOf(signal, deadline - performance.now());
   try {
     const result = work(limit.signal);
     return (await unlessAborted(result, limit.signal)) && (await result);

@@ -1,9 +1,8 @@
 import PQueue from 'p-queue';
 import type { AdmissionSettings } from '../config/render-config.js';
-import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
 import type { ReviewStats, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
 import { hasUsedLimit } from '../util/cpu-time.js';
-import { limitOf } from '../util/limited-signal.js';
+import { unlessAborted } from '../util/limited-signal.js';
 import { instanceLabel, isInstanceOf } from '../render/protocol/keys.js';
 import { describeNeed } from '../render/protocol/need.js';
 import { timeoutFault } from '../render/protocol/render-fault.js';
@@ -11,24 +10,19 @@ import type { RenderHost } from '../render/host/render-host.js';
 import { ThreadLost } from '../render/host/render-thread.js';
 import type { Backlog } from './backlog.js';
 import type { BadObjects } from './bad-objects.js';
-import type { CheckBatcher, CheckedJob } from './check-batcher.js';
 import { AUDIT_FAILED, onUnavailable } from './check-failures.js';
 import { ConcurrentReviews } from './concurrent-reviews.js';
 import { ALLOWED_FAULTY, type Decision, type Judgement, type Ruling, unjudged, withoutWork } from './decision.js';
 import { onFaults, onUnrenderable, ownFaults, sameFault } from './fault-verdicts.js';
 import type { Ledger } from './ledger.js';
 import { quarantineWarning, unjudgedMessage, warningLines } from './messages.js';
-import { overloaded } from './overload.js';
-import { RenderQueue, type RenderReply } from './render-queue.js';
+import { type CheckParts, checkRender, type Rendered } from './review-checks.js';
 import type { ReviewedChange } from './reviewed-change.js';
 import { reviewCurrent } from './backlog-review.js';
-import { isInTime, type JudgeCall } from './judge-call.js';
+import type { JudgeCall } from './judge-call.js';
 
-export interface JudgeOptions {
+export interface JudgeOptions extends CheckParts {
   readonly host: RenderHost;
-  readonly policy: ScopePolicy;
-  /** Widened checks are slow, so they queue apart. */
-  readonly batchers: Readonly<Record<'regular' | 'widened', CheckBatcher>>;
   readonly ledger: Ledger;
   readonly backlog: Backlog;
   readonly bad: BadObjects;
@@ -42,7 +36,6 @@ const MAX_RERENDERS = 3;
 
 /** How a verdict depends on the ledger. */
 type LedgerRelation = 'clashes with' | 'passes only with';
-type Rendered = ReviewRender & { readonly kind: 'rendered' };
 
 /**
  * Judges one change: waits for the accepted root, renders the change on it, checks the result and decides
@@ -52,11 +45,8 @@ export class Judge {
   readonly #concurrent = new ConcurrentReviews();
   /** Stale reviews render again one at a time, so that they do not make each other stale again. */
   readonly #rerenders = new PQueue({ concurrency: 1 });
-  readonly #renders: RenderQueue;
 
-  constructor(private readonly options: JudgeOptions) {
-    this.#renders = new RenderQueue(options.host, options.ledger, options.settings);
-  }
+  constructor(private readonly options: JudgeOptions) {}
 
   /** Adds the change to the ledger if it is admitted without a fault. */
   async judge(call: JudgeCall): Promise<Judgement> {
@@ -69,7 +59,7 @@ export class Judge {
     const ticket = this.#concurrent.open();
     try {
       return await reviewCurrent(call, this.options, {
-        renders: this.#renders,
+        renders: this.options.renders,
         review: (asked, rendered) => this.#review(asked, ticket.start, rendered),
         outcomeOf: (asked, reply) => this.#outcomeOf(asked, reply),
       });
@@ -84,8 +74,8 @@ export class Judge {
   }
 
   /** Repeats the review without the objects whose latent faults it meets. Each round leaves out at least one more. */
-  async #review(call: JudgeCall, since: number, rendered?: RenderReply): Promise<Judgement> {
-    const reply = rendered ?? (await this.#renders.render(call));
+  async #review(call: JudgeCall, since: number, rendered?: ReviewReply): Promise<Judgement> {
+    const reply = rendered ?? (await this.options.renders.render(call));
     const judgement = await this.#decide(call, reply);
     if (judgement.exposed === undefined) return this.#commit(call, reply.render, judgement, since);
     const next = await this.#review({ ...call, leaveOut: [...(call.leaveOut ?? []), ...judgement.exposed] }, since);
@@ -98,22 +88,23 @@ export class Judge {
     const { decision } = judgement;
     if (render.kind !== 'rendered' || decision.kind !== 'allowed' || ALLOWED_FAULTY.has(decision.reason))
       return judgement;
-    const { reviewed } = call;
+    const { reviewed, place } = call;
+    if (place.isAnswered) return judgement;
     if (reviewed.operation === 'DELETE' || reviewed.dying || !this.#concurrent.isStale(render.access, since)) {
-      this.#admit(reviewed, render, judgement);
+      this.#admit(call, render, judgement);
       return judgement;
     }
     const revised = this.#rerenders.add(() => this.#rerender(call, judgement));
-    return (await isInTime(call, revised)) ? revised : { ...judgement, decision: TOO_LATE };
+    return (await unlessAborted(revised, call.signal)) ? revised : { ...judgement, decision: TOO_LATE };
   }
 
   /** Gets the warnings and template faults that concurrent changes cause. The change has passed its check already. */
   async #rerender(call: JudgeCall, judgement: Judgement, attempt = 1): Promise<Judgement> {
     const { reviewed } = call;
     const { version } = this.#concurrent;
-    const reply = await this.#renders.render(call);
+    const reply = await this.options.renders.render(call);
     const { render, related } = reply;
-    if (render.kind === 'late') return { ...judgement, decision: onLate(call, reply) };
+    if (render.kind === 'late') return { ...judgement, decision: TOO_LATE };
     if (render.kind !== 'rendered')
       return { ...judgement, decision: onLedger(reviewed, render.kind === 'fault' ? 'clashes with' : 'may depend on') };
     const revised = {
@@ -123,12 +114,12 @@ export class Judge {
       phasesMs: { ...judgement.phasesMs, render: judgement.phasesMs.render + render.renderMs },
     };
     const isFinal = attempt === MAX_RERENDERS || !this.#concurrent.isStale(render.access, version);
-    if (isFinal) this.#admit(reviewed, render, judgement);
+    if (isFinal) this.#admit(call, render, judgement);
     return isFinal ? revised : this.#rerender(call, revised, attempt + 1);
   }
 
-  #admit(reviewed: ReviewedChange, { render, access }: Rendered, judgement: Judgement): void {
-    if (reviewed.dryRun) return;
+  #admit({ reviewed, place }: JudgeCall, { render, access }: Rendered, judgement: Judgement): void {
+    if (reviewed.dryRun || place.isAnswered) return;
     const hasPassed = judgement.decision.reason === 'passed' || judgement.decision.reason === 'known';
     this.options.ledger.add(reviewed, { render, passed: hasPassed ? judgement.render : undefined });
     this.#concurrent.admit(access);
@@ -149,10 +140,11 @@ export class Judge {
     return unrendered(reviewed, 'too-much', reason);
   }
 
-  async #decide(call: JudgeCall, reply: RenderReply): Promise<Judgement> {
+  async #decide(call: JudgeCall, reply: ReviewReply): Promise<Judgement> {
     const { render } = reply;
     if (render.kind === 'cold') return this.#cold(call);
-    if (render.kind === 'late') return withoutWork(onLate(call, reply), performance.now() - call.receivedAt);
+    if (render.kind === 'late' || render.kind === 'paused')
+      return withoutWork(TOO_LATE, performance.now() - call.receivedAt);
     if (render.kind === 'suspended') {
       const cause = `${render.needs.map(describeNeed).join(', ')} did not answer in time, and the review depends on it`;
       const fix = 'retry; if it persists, check that rendergate can reach it';
@@ -177,7 +169,7 @@ export class Judge {
   }
 
   /**
-   * A timeout is the object's fault only if its own instance was running, and the render has had the whole limit on a CPU.
+   * A timeout is the object's fault only if its own instance was running, and that instance has had the whole limit on a CPU.
    */
   #onTimeout(call: JudgeCall, reply: ReviewReply, render: ReviewRender & { kind: 'timeout' }): Ruling {
     const { settings, bad } = this.options;
@@ -210,22 +202,20 @@ export class Judge {
     const base = { ...work, warnings, render: render.render };
     if (!render.needsCheck) return this.#confirmPass(call, render, allowed(base, 'unchanged'));
     const started = performance.now();
-    const result = await this.#check(call, render);
+    const result = await checkRender(this.options, call, render);
     if (result === undefined) return { ...base, decision: TOO_LATE };
     const { outcome, runs, plan } = result;
     const phasesMs = { ...work.phasesMs, check: performance.now() - started };
     const checked = { ...base, checkerRuns: runs, plan, phasesMs };
     if (outcome.kind === 'passed')
       return this.#confirmPass(call, render, allowed(checked, runs === 0 ? 'known' : 'passed'));
-    if (outcome.kind === 'shed')
-      return { ...checked, decision: overloaded('the checker', call.reviewed.change.namespace, outcome) };
     if (outcome.kind === 'unavailable') return { ...checked, decision: onUnavailable(outcome, plan) };
     const traced = this.options.host.request('trace', {
       render: render.render,
       scope: plan.scope,
       findings: outcome.findings.filter((finding) => finding.severity === 'alert'),
     });
-    if (!(await isInTime(call, traced))) return { ...checked, decision: TOO_LATE };
+    if (!(await unlessAborted(traced, call.signal))) return { ...checked, decision: TOO_LATE };
     const faults = await traced;
     // After a failed audit the accepted root fails without this change too, so only the object's own faults count.
     const isRootInvalid = plan.reason === 'audit-failed';
@@ -235,7 +225,7 @@ export class Judge {
       object: call.reviewed.change,
       faults: counted,
     });
-    if (!(await isInTime(call, asked))) return { ...checked, decision: TOO_LATE };
+    if (!(await unlessAborted(asked, call.signal))) return { ...checked, decision: TOO_LATE };
     const judged = onFaults(call.reviewed, reply, counted, await asked);
     if (judged.exposed !== undefined) return { ...checked, ...judged };
     if (isRootInvalid && counted.length === 0 && judged.decision.kind === 'denied')
@@ -265,7 +255,7 @@ export class Judge {
     how: LedgerRelation,
   ): Promise<Judgement> {
     const started = performance.now();
-    const alone = await this.#outcomeOf(call, await this.#renders.render(call, 'all'));
+    const alone = await this.#outcomeOf(call, await this.options.renders.render(call, 'all'));
     if (alone === expected) return judgement;
     const check = judgement.phasesMs.check + performance.now() - started;
     return {
@@ -275,37 +265,11 @@ export class Judge {
     };
   }
 
-  /** Undefined if the render thread did not plan the check in time. */
-  async #check(call: JudgeCall, render: Rendered): Promise<(CheckedJob & { plan: PlannedCheck }) | undefined> {
-    const { policy, batchers } = this.options;
-    const planned = policy.plan(render.render);
-    if (!(await isInTime(call, planned))) return undefined;
-    const plan = await planned;
-    if (render.shareable) await this.#renders.awaitOthers(call);
-    const limit = limitOf(call.signal, call.deadline - performance.now());
-    const { reviewed } = call;
-    try {
-      const checked = await batchers[isWidened(plan) ? 'widened' : 'regular'].check({
-        plan,
-        render: render.render,
-        digest: render.digest,
-        object: reviewed.change,
-        shareable: render.shareable,
-        isDryRun: reviewed.dryRun,
-        deadline: call.deadline,
-        signal: limit.signal,
-      });
-      return { ...checked, plan };
-    } finally {
-      limit.lift();
-    }
-  }
-
   /** Undefined if there is no verdict before the deadline. */
   async #outcomeOf(call: JudgeCall, { render }: ReviewReply): Promise<'passed' | 'refused' | undefined> {
     if (render.kind === 'fault' || render.kind === 'refused') return 'refused';
     if (render.kind !== 'rendered') return undefined;
-    const outcome = render.needsCheck ? (await this.#check(call, render))?.outcome.kind : 'passed';
+    const outcome = render.needsCheck ? (await checkRender(this.options, call, render))?.outcome.kind : 'passed';
     return outcome === 'passed' || outcome === 'refused' ? outcome : undefined;
   }
 }
@@ -324,10 +288,6 @@ const TOO_LATE = unjudged(
 const LOST = withoutWork(
   unjudged('thread-lost', unjudgedMessage('the render thread exited and is restarting', 'retry')),
 );
-
-function onLate({ reviewed }: JudgeCall, { overload }: RenderReply): Decision {
-  return overload === undefined ? TOO_LATE : overloaded('the render thread', reviewed.change.namespace, overload);
-}
 
 function unrendered(reviewed: ReviewedChange, reason: string, detail: string): Judgement {
   const { decision, warnings } = onUnrenderable(reviewed, reason, detail);

@@ -32,7 +32,8 @@ export interface ReviewRecord extends ScopeFields {
   readonly executed: number;
   /** Checker processes this review waited for; a run shared by several reviews counts for each. */
   readonly checkerRuns: number;
-  /** If the review was shed: the namespace with the most waiting reviews. */
+  /** If the review was shed: the user with the most waiting reviews, and the namespace with the most of those. */
+  readonly busyUser?: string | undefined;
   readonly busyNamespace?: string | undefined;
   readonly phasesMs: PhaseTimes;
   readonly totalMs: number;

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
@@ -137,6 +138,13 @@ function objectText(object: Readonly<Record<string, unknown>>, namespace: string
   // It is the version from before the change.
   delete metadata['resourceVersion'];
   return JSON.stringify({ ...object, metadata });
+}
+
+/** Equal for a client's retries of one change. The API server fills in the status and some metadata anew for each. */
+export function contentDigest({ alias, namespace, name, text }: ObjectChange): string {
+  const object = asRecord(JSON.parse(text ?? '{}'));
+  const metadata = { ...asRecord(object?.['metadata']), uid: '', creationTimestamp: '', managedFields: [] };
+  return hash('sha256', JSON.stringify([alias, namespace, name, { ...object, metadata, status: {} }]));
 }
 
 export function printable(text: string): string {

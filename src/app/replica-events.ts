@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import { DUE_TO_LOAD } from '../admission/retry-delays.js';
 import type { ReviewRecord } from '../admission/review-record.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import { DENIED, denialNote } from '../cluster/status/denial-event.js';
@@ -40,12 +41,13 @@ export async function openReplicaEvents(
   };
 }
 
-/** A dry run must have no side effect. */
+/** A dry run must have no side effect. A review that load has put off is no denial: its client tries again. */
 function denialEvents(
-  { verdict, dryRun, user, operation, subject, message }: ReviewRecord,
+  { verdict, reason, dryRun, user, operation, subject, message }: ReviewRecord,
   self: Regarding,
 ): ClusterEvent[] {
   if (verdict === 'allowed' || dryRun || subject === undefined) return [];
+  if (DUE_TO_LOAD.has(reason) || reason === 'continuing') return [];
   const { kind, namespace, name } = subject;
   // No API server sends such a request, and queued Events must stay small.
   if ([kind, namespace, name, user, operation].some(({ length }) => length > MAX_FIELD)) return [];

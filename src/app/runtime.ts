@@ -131,6 +131,11 @@ export function createRuntime(options: RuntimeOptions): Runtime {
           fallback: options.fallback,
           onFailed: () => coordinator.inputsChanged(),
         });
+  const { timeoutMs, concurrency } = config.check;
+  const reconcileChecker =
+    options.boundsCold === true
+      ? undefined
+      : new ReconcileChecker({ checker: observed, host, timeoutMs, concurrency, log });
   const createAdmission = (verdicts: VerdictCache): Admission =>
     new Admission({
       policy,
@@ -138,6 +143,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
       host,
       checker: observed,
       verdicts,
+      fullCheckTimeoutMs: () => reconcileChecker?.timeoutMs,
       onReview: options.onReview ?? (() => undefined),
       renderProblem: () => coordinator.renderProblem?.replace(STAYS, ''),
       unlisted: () => (coordinator.isStarted ? [] : (cluster.problems ?? [])),
@@ -148,16 +154,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     policy,
     audit,
     host,
-    checker:
-      options.boundsCold === true
-        ? observed
-        : new ReconcileChecker({
-            checker: observed,
-            host,
-            timeoutMs: config.check.timeoutMs,
-            concurrency: config.check.concurrency,
-            log,
-          }),
+    checker: reconcileChecker ?? observed,
     verdicts,
     settings: config.render,
     publisher:
@@ -192,7 +189,10 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     restored,
     inputs,
     isolatedAdmission: () => createAdmission(new VerdictCache()),
-    close: () => closeAll(coordinator, host, checker, inputs),
+    close: () => {
+      admission.close();
+      return closeAll(coordinator, host, checker, inputs);
+    },
   };
 }
 

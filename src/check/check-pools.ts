@@ -9,9 +9,9 @@ import { isWidened } from './scope-policy.js';
 export const CHECK_POOLS = ['regular', 'widened', 'audit'] as const;
 export type CheckPool = (typeof CHECK_POOLS)[number];
 
-export function poolOf({ lane, plan }: Pick<CheckRequest, 'lane' | 'plan'>): CheckPool {
+export function poolOf({ lane, plan, isSlow }: Pick<CheckRequest, 'lane' | 'plan' | 'isSlow'>): CheckPool {
   if (lane === 'audit') return 'audit';
-  if (lane === 'retry') return 'widened';
+  if (lane === 'retry' || isSlow === true) return 'widened';
   return lane === 'admission' && plan !== undefined && isWidened(plan) ? 'widened' : 'regular';
 }
 

@@ -21,6 +21,8 @@ export interface CheckRequest {
   readonly lane: CheckLane;
   /** How much of the output the files are, and why. Default: all of it. */
   readonly plan?: PlannedCheck;
+  /** A review's check that may run past its deadline, so it must not hold the slot of ordinary reviews. */
+  readonly isSlow?: boolean;
   /** Replaces `check.timeout` for this run. */
   readonly timeoutMs?: number;
   /** Ends the run (the process and its children are killed); the outcome is then `unavailable`. */

@@ -46,8 +46,9 @@ export class ScopePolicy {
     return this.#verifiedBy === this.checker.identity ? undefined : 'checker-changed';
   }
 
-  async plan(render: number): Promise<PlannedCheck> {
-    const plan = await this.host.request('checkPlan', { render });
+  /** `passed` is an earlier render of the same change that this checker has accepted. */
+  async plan(render: number, passed?: number): Promise<PlannedCheck> {
+    const plan = await this.host.request('checkPlan', { render, passed });
     const { doubt } = this;
     if (doubt === undefined || (plan.scope === 'full' && !isWidened(plan))) return plan;
     if (doubt === 'checker-changed') this.onCheckerChanged();

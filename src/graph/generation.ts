@@ -66,3 +66,9 @@ export function nodeByKey(generation: Generation, key: string): GraphNode | unde
   const id = generation.ids.get(key);
   return id === undefined ? undefined : generation.nodes.get(id);
 }
+
+/** A superset of the keys whose nodes differ between two generations. */
+export function differingKeys(left: Generation, right: Generation): ReadonlySet<string> {
+  const nodes = [...left.nodes.missingIn(right.nodes), ...right.nodes.missingIn(left.nodes)];
+  return new Set(nodes.map(({ key }) => key));
+}

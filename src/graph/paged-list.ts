@@ -27,6 +27,15 @@ export class PagedList<T> {
     return this.pages.reduce((sum, page) => sum + page.filter(matches).length, 0);
   }
 
+  /** The entries that the other list does not have at the same index. Shared pages are skipped. */
+  missingIn(other: PagedList<T>): T[] {
+    return this.pages.flatMap((page, at) => {
+      const theirs = other.pages[at];
+      if (page === theirs) return [];
+      return page.filter((entry, index): entry is T => entry !== undefined && entry !== theirs?.[index]);
+    });
+  }
+
   /** The list with these entries in the place of those that were there. */
   with(entries: Iterable<readonly [index: number, entry: T | undefined]>): PagedList<T> {
     const pages = this.pages.slice();

@@ -31,6 +31,11 @@ export class ReconcileChecker implements Checker {
     return this.options.checker.identity;
   }
 
+  /** Enough for a full check at the cluster's current size. */
+  get timeoutMs(): number {
+    return this.#timeout.ms;
+  }
+
   async probeVersion(): Promise<string | undefined> {
     return this.options.checker.probeVersion?.();
   }

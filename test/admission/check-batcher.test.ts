@@ -1,10 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { CheckBatcher, type CheckedJob, type CheckJob } from '../../src/admission/check-batcher.js';
+import { ReviewLine } from '../../src/admission/review-line.js';
 import { ScopePolicy } from '../../src/check/scope-policy.js';
 import { VerdictCache } from '../../src/check/verdict-cache.js';
 import type { RenderHost } from '../../src/render/host/render-host.js';
-import { component, renderConfig, site } from '../support/render-config.js';
+import { BACKEND, backendsConfig, component, site } from '../support/render-config.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
 import { byLine, Held, PASSED, ScriptedChecker, silently, unavailable } from '../support/scripted-checker.js';
 
@@ -12,8 +13,7 @@ import { byLine, Held, PASSED, ScriptedChecker, silently, unavailable } from '..
 const CLAIMS = "<% if (item.spec.claim) shared.publish('claims', item.spec.claim, item.metadata.name); %>\n";
 
 /** `spec.mutedBy` names a site that may silence this one. */
-const LINE =
-  "<% if (!resources.sites.find('shop', item.spec.mutedBy ?? '')?.spec.mutes) { %>\n<%= item.spec.line %>\n<% } %>\n";
+const LINE = `<% if (!resources.sites.find('shop', item.spec.mutedBy ?? '')?.spec.mutes) { %>\n${BACKEND}<% } %>\n`;
 
 let host: RenderHost;
 const callers: AbortController[] = [];
@@ -21,7 +21,7 @@ const callers: AbortController[] = [];
 beforeAll(async () => {
   const raw = component('raw', "<% if (item.spec.raw) { %>\n<%~ rawLines('spec.raw', item.spec.raw) %>\n<% } %>\n");
   host = await rootedHost(
-    renderConfig({
+    backendsConfig({
       components: [component('claims', CLAIMS, { group: 'claims' }), component('site', LINE), raw],
     }),
     [site('old', { line: 'old' })],
@@ -52,8 +52,7 @@ async function jobOf(name: string, spec: object, more: Partial<CheckJob> = {}): 
     plan,
     digest,
     shareable,
-    isDryRun: false,
-    deadline: Infinity,
+    place: new ReviewLine(1).enter({ user: 'ci', namespace: 'shop', deadline: Infinity, progress: {} }),
     object: { alias: 'sites', namespace: 'shop', name },
     signal: caller.signal,
     ...more,
@@ -78,7 +77,7 @@ describe('reviews that wait for the checker', () => {
     const results = await Promise.all(waiting.map((job) => batcher.check(job)));
     expect(results).toEqual(waiting.map(() => ({ outcome: PASSED, runs: 1 })));
     expect(checker.runs).toBe(1);
-    expect(checker.texts).toEqual(['one\ntwo\nthree\nold\n']);
+    expect(checker.texts).toEqual(['backend a # one\nbackend b # two\nbackend c # three\nbackend old # old\n']);
     expect(batcher.length).toBe(0);
   });
 
@@ -146,7 +145,7 @@ describe('reviews that wait for the checker', () => {
     const results = await Promise.all(waiting.map((job) => batcher.check(job)));
     results.forEach(({ outcome }, at) => {
       expect(outcome.kind === 'refused' && outcome.findings.map(({ text }) => text)).toEqual([
-        `unknown keyword 'refused ${at}'`,
+        `unknown keyword 'backend r${at} # refused ${at}'`,
       ]);
     });
   });
@@ -156,7 +155,7 @@ describe('reviews that wait for the checker', () => {
     const batcher = batcherWith(checker);
     const waiting = await jobs(['a', { line: 'one', claim: 'host' }], ['b', { line: 'two', claim: 'host' }]);
     await Promise.all(waiting.map((job) => batcher.check(job)));
-    expect(checker.texts).toEqual(['one\ntwo\nold\n']);
+    expect(checker.texts).toEqual(['backend a # one\nbackend b # two\nbackend old # old\n']);
   });
 
   it('do not share when one of them reads what the other changes: it could hide what the checker refuses', async () => {

@@ -133,7 +133,12 @@ describe('a change that waits behind such a one', () => {
   it('is shed when it cannot wait any longer', async () => {
     const blocking = [1, 2, 3].map((at) => post(world, `blocking-${at}`, { line: 'x', loop: true }));
     const other = await post(world, 'late', { line: 'fine' }, { timeout: '1s' });
-    expect(other).toMatchObject({ allowed: false, code: 503, reason: 'overload', retryAfterSeconds: 2 });
+    expect(other).toMatchObject({
+      allowed: false,
+      code: 503,
+      reason: 'overload',
+      retryAfterSeconds: expect.any(Number),
+    });
     await Promise.all(blocking);
     await expectServing();
   });

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 
-import { component, renderConfig, site } from '../support/render-config.js';
+import { backendsConfig, component, renderConfig, site } from '../support/render-config.js';
 import { openRooted, type World } from '../support/runtime-world.js';
 import { byLine, ScriptedChecker, unavailable } from '../support/scripted-checker.js';
 import { post } from './posting.js';
@@ -83,7 +83,7 @@ it('a change that reads one admitted a moment ago and passes without it too is a
 });
 
 it('a change that has nothing to do with the ledger is judged by one run', async () => {
-  world = await open();
+  world = await openRooted({ config: backendsConfig(), checker: new ScriptedChecker() });
   await post(world, 'first', { line: 'first' });
   const before = (world.runtime.checker as ScriptedChecker).runs;
   expect(await post(world, 'second', { line: 'second' })).toMatchObject({ allowed: true });

@@ -3,9 +3,9 @@ import { loadConfig } from '../../src/config/load-config.js';
 import { createMetrics } from '../../src/server/metrics.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
-import { component, output, renderConfig, site, siteObject } from '../support/render-config.js';
+import { backendsConfig, component, output, renderConfig, site, siteObject } from '../support/render-config.js';
 import { openRooted, type World } from '../support/runtime-world.js';
-import { byLine, oneAtATime, ScriptedChecker, unavailable } from '../support/scripted-checker.js';
+import { byLine, oneAtATime, PASSED, ScriptedChecker, unavailable } from '../support/scripted-checker.js';
 import { until } from '../support/until.js';
 import { post, postRequest } from './posting.js';
 
@@ -58,7 +58,8 @@ describe('a busy checker', () => {
     const busy = ['a', 'b', 'c'].map((name) => postIn('tenant-7', name, name));
     await until(() => checker.runs === 1);
     const reply = await postIn('shop', 'web', 'web', { timeout: '3s' });
-    expect(reply).toMatchObject({ allowed: false, code: 503, reason: 'overload', retryAfterSeconds: 2 });
+    expect(reply).toMatchObject({ allowed: false, code: 503, reason: 'overload' });
+    expect(reply.retryAfterSeconds).toBeGreaterThan(0);
     expect(reply.message).toMatch(/^not judged: rendergate is overloaded/);
     expect(reply.message).not.toContain('tenant-7');
     const metrics = createMetrics();
@@ -68,28 +69,29 @@ describe('a busy checker', () => {
     await Promise.all(busy);
   });
 
-  it('sheds further reviews of that namespace before their render, until it has caught up', async () => {
+  it('does not delay a review that needs no check, even of the busy user and namespace', async () => {
     const checker = new GatedChecker();
-    world = await openRooted({ config: renderConfig(), checker });
+    world = await openRooted({ config: renderConfig(), objects: [site('old', { line: 'old' })], checker });
     checker.hold();
-    const waiting = ['a', 'b', 'c', 'd'].map((name) => postIn('busy', name, name));
+    const waiting = Array.from({ length: 40 }, (_, at) => post(world, `s${at}`, { line: 'new' }, { dryRun: true }));
     await until(() => checker.runs === 1);
-    const hurried = { timeout: '3s' };
-    expect(await postIn('busy', 'e', 'e', hurried)).toMatchObject({ reason: 'overload' });
-    const review = jest.spyOn(world.runtime.host, 'review');
-    const reply = await postIn('busy', 'f', 'f', hurried);
-    expect(reply).toMatchObject({ code: 503, reason: 'overload', retryAfterSeconds: 2 });
-    expect(reply.message).toContain('most of the waiting reviews are of the namespace busy');
-    expect(review).not.toHaveBeenCalled();
-    const bystander = postIn('shop', 'web', 'web');
+    expect(await post(world, 'old', { line: 'old' }, { operation: 'UPDATE' })).toMatchObject({ reason: 'unchanged' });
+    expect(world.records).toHaveLength(1);
     checker.open();
     await Promise.all(waiting);
-    expect([await bystander, await postIn('busy', 'f', 'f')]).toMatchObject([{ allowed: true }, { allowed: true }]);
+  });
+
+  it("checks another user's review next, however many namespaces the busy user has", async () => {
+    const checker = new GatedChecker();
+    world = await openRooted({ config: renderConfig(), checker });
+    const previews = Array.from({ length: 20 }, (_, at) => () => postIn(`preview-${at}`, 'web', `p${at}`));
+    await whileHeld(checker, [...previews, () => postIn('shop', 'web', 'web', { user: 'developer' })]);
+    expect(world.records[1]).toMatchObject({ user: 'developer', reason: 'passed' });
   });
 
   it("does not keep a valid review behind another namespace's invalid ones", async () => {
     const checker = new GatedChecker(oneAtATime);
-    world = await openRooted({ config: renderConfig(), checker });
+    world = await openRooted({ config: backendsConfig(), checker });
     const invalid = Array.from({ length: 20 }, (_, at) => () => postIn('busy', `r${at}`, `refused ${at}`));
     const replies = await whileHeld(checker, [...invalid, () => postIn('shop', 'web', 'web')]);
     expect(replies.map(({ reason }) => reason)).toEqual([...invalid.map(() => 'refused'), 'passed']);
@@ -162,13 +164,26 @@ describe('shared checks', () => {
     expect(replies.filter(({ reason }) => reason !== 'passed')).toEqual([]);
     expect(checker.runs).toBeLessThanOrEqual(3);
   });
+});
 
-  it.each([
-    ['HAProxy', 'haproxy.cfg', 'backend b', 'backend a\n  server s 127.0.0.1:80 track b/s'],
-    ['another program', 'out.txt', 'upstream b', 'proxy_pass b'],
-  ])('of %s do not let a dry run define what another review refers to', async (_, file, defining, referring) => {
-    const checker = new GatedChecker();
-    const lines = { defining, referring, first: 'backend first' };
+const REFERENCES = [
+  ['HAProxy', 'haproxy.cfg', 'backend b', 'backend a\n  server s 127.0.0.1:80 track b/s'],
+  ["HAProxy's shared sections", 'haproxy.cfg', 'resolvers b', 'defaults\n  default-server resolvers b'],
+  ['raw lines', 'haproxy.cfg', 'backend b', 'http-request deny if { nbsrv(b) eq 0 }'],
+  ['another program', 'out.txt', 'upstream b', 'proxy_pass b'],
+];
+
+describe('a write that is valid only with another change', () => {
+  const send = (line, dryRun) => () => post(world, line, { line }, { dryRun });
+
+  async function open(name, file, defining, referring) {
+    const checker = new GatedChecker(async (request) => {
+      const [{ text }] = await request.files();
+      const findings = [{ severity: 'alert', mentions: [], text: 'unknown name' }];
+      return text.includes(referring) && !text.startsWith(defining) ? { kind: 'refused', findings } : PASSED;
+    });
+    const raw = `backend a\n<%~ rawLines('spec.line', '${referring}') %>`;
+    const lines = { defining, referring: name === 'raw lines' ? raw : referring, first: 'backend first' };
     const branches = Object.entries(lines).map(
       ([name, text]) => `<% if (item.spec.line === '${name}') { %>\n${text}\n<% } %>\n`,
     );
@@ -177,8 +192,23 @@ describe('shared checks', () => {
       outputs: [output(file, "<%~ group('lines') %>\n")],
     });
     world = await openRooted({ config, checker });
-    const send = (line, dryRun) => () => post(world, line, { line }, { dryRun });
-    await whileHeld(checker, [send('first', true), send('defining', true), send('referring', false)]);
-    expect(checker.texts.filter((text) => text.includes(referring))).toEqual([`${referring}\n`]);
+    return checker;
+  }
+
+  describe.each(['write', 'dry run'])('which is a %s', (kind) => {
+    it.each(REFERENCES)('does not share its check: %s', async (...reference) => {
+      const checker = await open(...reference);
+      const sends = [send('first', true), send('defining', kind === 'dry run'), send('referring', false)];
+      expect((await whileHeld(checker, sends)).map(({ reason }) => reason)).toEqual(['passed', 'passed', 'refused']);
+      expect(checker.runs).toBe(3);
+    });
+  });
+
+  it.each(REFERENCES.slice(2))('gets a retry until that change is stored: %s', async (...reference) => {
+    await open(...reference);
+    expect(await send('defining', false)()).toMatchObject({ allowed: true });
+    expect(await send('referring', false)()).toMatchObject({ code: 503, reason: 'ledger' });
+    await world.store(site('defining', { line: 'defining' }));
+    expect(await send('referring', false)()).toMatchObject({ allowed: true });
   });
 });

@@ -23,6 +23,7 @@ export interface Posting {
   /** Before an UPDATE; the same as after it, if not given. */
   readonly oldSpec?: object;
   readonly dryRun?: boolean;
+  readonly user?: string;
   readonly timeout?: string;
   readonly signal?: AbortSignal;
 }
@@ -45,7 +46,8 @@ export async function post(world: World, name: string, spec: object, posting: Po
 
 export async function postRequest(world: World, request: Fields, posting: Posting = {}): Promise<Posted> {
   const uid = randomUUID();
-  const review = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request: { uid, ...request } };
+  const userInfo = { username: posting.user ?? '' };
+  const review = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request: { uid, userInfo, ...request } };
   const { status, body } = await world.runtime.admission.handle({
     body: JSON.stringify(review),
     timeout: posting.timeout,

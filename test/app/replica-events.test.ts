@@ -16,6 +16,7 @@ it("records denials in the install's namespace, without a Secret's cause", async
   for (const fields of [
     { verdict: 'allowed' },
     { dryRun: true },
+    ...['overload', 'queue-full', 'continuing'].map((reason) => ({ verdict: 'unjudged', reason, message: reason })),
     { subject: undefined },
     { user: 'x'.repeat(2_000) },
     {},

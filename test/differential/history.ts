@@ -65,17 +65,17 @@ export class History {
     });
   }
 
-  /** A shared check that passes is the verdict of each of its dry runs, so each must pass a full check alone too. */
+  /** A shared check that passes is the verdict of each of its members, so each must pass a full check alone too. */
   async #reviewCombined(): Promise<void> {
     const changes = Array.from({ length: this.random.pick([2, 3, 4]) }, () => this.#next());
     const replies = await Promise.all(changes.map((change) => renderReview(this.#host, change)));
     const rendered = replies.filter((reply) => reply.kind === 'rendered');
     const renders = rendered.filter(({ shareable, unchanged }) => shareable && !unchanged).map(({ render }) => render);
-    const dryRuns = this.random.chance(75) ? renders : [];
-    const combined = await this.#host.request('combine', { renders, dryRuns, timeoutMs: 10_000 });
+    if (!this.random.chance(75)) renders.reverse();
+    const combined = await this.#host.request('combine', { renders, timeoutMs: 10_000 });
     if (combined.render !== undefined) {
       const passes = await this.#passes(combined.render, 'combined', changes);
-      if (passes && dryRuns.length > 0) await requirePassAlone(this.#host, this.checker, combined);
+      if (passes) await requirePassAlone(this.#host, this.checker, combined);
       this.#host.tell('release', { render: combined.render });
     }
     for (const { render } of rendered) this.#host.tell('release', { render });

@@ -18,8 +18,6 @@ export type NaiveReview = {
       readonly executed: readonly string[];
       readonly files: readonly WrittenFile[];
       readonly warnings: readonly string[];
-      /** What it was judged upon: none when that alone could not be rendered. */
-      readonly ledger: readonly Edit[];
       /** Nothing has another result than before. */
       readonly quiet: boolean;
     }

@@ -336,7 +336,7 @@ export class Oracle {
       ) &&
       session.memos.size === base.memos.size;
     this.#last = others.length === ledger.length ? { base, ...copied(this.config, session) } : undefined;
-    return { kind: 'rendered', attempts, executed, files, warnings, ledger: others, quiet };
+    return { kind: 'rendered', attempts, executed, files, warnings, quiet };
   }
 
   /** The change of the last review is admitted: what it came to is ground now, and is not run again. */

@@ -2,6 +2,7 @@ import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { Renderer } from '../../src/render/worker/renderer.js';
 import { Reviewer } from '../../src/render/review/reviewer.js';
 import { type Comparison, Difference, fileText } from './comparison.js';
+import { LongReview } from './long-review.js';
 import type { Edit } from './naive-changes.js';
 import type { Oracle } from './oracle.js';
 import type { RecordingHost } from './recording-host.js';
@@ -17,16 +18,10 @@ interface Parts {
   readonly tally: Tally;
 }
 
-/** A review that came to an end, with what it was rendered from. */
-interface Reviewed {
-  readonly render: number;
-  readonly ledger: readonly Edit[];
-  readonly change: Edit;
-}
-
-/** Reviews of a history: each over a ledger, then all of them together, and the accepted render is as it was. */
+/** Reviews of a history: each over a ledger, then one that is kept across steps, and the accepted render is as it was. */
 export class Reviews {
   readonly #reviewer: Reviewer;
+  readonly #long: LongReview;
   /** What was admitted, by the number under which the engine has it. */
   readonly #ledger = new Map<number, Edit>();
   #numbers = 0;
@@ -36,6 +31,7 @@ export class Reviews {
     private readonly changeOf: (edit: Edit) => ObjectChange,
   ) {
     this.#reviewer = new Reviewer(parts.renderer, 0);
+    this.#long = new LongReview(parts.renderer);
   }
 
   run({ ledger, changes, admits }: Step & { do: 'review' }): void {
@@ -47,11 +43,13 @@ export class Reviews {
     ledger.map(editOf).forEach((edit) => this.#remember(edit));
     const rendered = changes.map(editOf).flatMap((change) => {
       const reviewed = this.#reviewOne(change);
-      if (admits) reviewed.forEach(({ render }) => this.#remember(change, render));
+      if (admits) reviewed.forEach((render) => this.#remember(change, render));
       return reviewed;
     });
-    this.#combine(rendered);
-    rendered.forEach(({ render }) => this.#reviewer.release(render));
+    const proposed = changes.map(editOf).map(this.changeOf);
+    for (const [at, change] of proposed.entries())
+      if (this.#long.step(change, proposed.slice(at + 1))) this.parts.tally.seen.rebased++;
+    rendered.forEach((render) => this.#reviewer.release(render));
     compare.same('accepted root after a review', renderer.accepted, before);
     compare.same('accepted files after a review', fileText(renderer.acceptedFiles()), files);
   }
@@ -63,7 +61,8 @@ export class Reviews {
     if (render !== undefined) this.parts.oracle.admit();
   }
 
-  #reviewOne(change: Edit): Reviewed[] {
+  /** Returns its render, if it has one. */
+  #reviewOne(change: Edit): number[] {
     const own = [...this.#ledger].filter(([, { place }]) => placeKey(place) === placeKey(change.place));
     const body = {
       without: own.map(([number]) => number),
@@ -105,21 +104,6 @@ export class Reviews {
     } else if (expected.quiet && fileText(expected.files) === fileText(this.parts.oracle.accepted?.files)) {
       throw new Difference('unchanged outputs count as changed');
     }
-    return [{ render: reply.render, ledger: expected.ledger, change }];
-  }
-
-  #combine(rendered: readonly Reviewed[]): void {
-    const { host } = this.parts;
-    const renders = rendered.map(({ render }) => render);
-    const { value: combined } = host.during(() => this.#reviewer.combine({ renders, timeoutMs: 60_000 }));
-    if (combined.render === undefined) return;
-    this.parts.tally.seen.combined++;
-    const members = rendered.filter(({ render }) => combined.members.includes(render));
-    const expected = this.parts.oracle.filesWith([
-      ...(members.at(-1)?.ledger ?? []),
-      ...members.map(({ change }) => change),
-    ]);
-    this.parts.compare.files(this.parts.renderer.files(combined.render), expected ?? [], combined.digest);
-    this.#reviewer.release(combined.render);
+    return [reply.render];
   }
 }

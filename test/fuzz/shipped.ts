@@ -2,7 +2,8 @@
  * Usage: node dist/test/fuzz/shipped.js [--histories N] [--seed S]
  *
  * Random histories of the shipped configuration, with Ingresses and with valid and damaged Gateway API objects. A warm
- * render must equal a cold one, no template may throw a JavaScript error, and no route may be quarantined.
+ * render must equal a cold one and a rebased review a new one, no template may throw a JavaScript error, and
+ * no route may be quarantined.
  */
 import { parseArgs } from 'node:util';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
@@ -18,13 +19,14 @@ import { issueKeyPairs, type KeyPairs, type Workload } from '../differential/wor
 import { compareWithCold } from './cold-render.js';
 import { Comparison, Difference } from './comparison.js';
 import { damage } from './damage.js';
+import { LongReview } from './long-review.js';
 import { Random } from './random.js';
 import { recordingContext } from './recording-host.js';
 
 const STEPS = 60;
 const COLD_EVERY = 10;
 
-const tally = { damaged: 0, compared: 0, withRoutes: 0, failures: 0 };
+const tally = { damaged: 0, compared: 0, rebased: 0, withRoutes: 0, failures: 0 };
 
 // The certificate library changes Reflect, so the thread that has used it cannot be locked down.
 if (isMainThread) {
@@ -59,12 +61,17 @@ function runHistory(context: RenderContext, workload: Workload, random: Random):
   const renderer = new Renderer(context);
   const objects = new Map(workload.initial.map((change) => [refKey(change), change]));
   store(renderer, [...objects.values()]);
+  const review = new LongReview(renderer);
+  const earlier: ObjectChange[] = [];
   for (let step = 1; step <= STEPS; step++) {
     let change = workload.next();
     if (change.text?.includes(GATEWAY_GROUP) && random.chance(60)) {
       change = { ...change, text: damage(random, change.text) };
       tally.damaged++;
     }
+    // Taking an earlier change back gives a review that the history does not store.
+    earlier.push(objects.get(refKey(change)) ?? { ...change, text: undefined });
+    if (review.step(earlier.at(-2) ?? change)) tally.rebased++;
     // Quarantine serves an older revision, which a cold render does not have.
     if (store(renderer, [change])) objects.set(refKey(change), change);
     else store(renderer, [objects.get(refKey(change)) ?? { ...change, text: undefined }]);

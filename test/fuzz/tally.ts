@@ -37,7 +37,7 @@ const SEEN = [
     'unchanged',
     'warnings',
     'takeovers',
-    'combined',
+    'rebased',
     'statuses',
     'derived',
     'bound',

@@ -67,6 +67,14 @@ export function renderConfig(parts: ConfigParts = {}): RenderConfig {
   };
 }
 
+/** Each site is a backend with its line as a comment. Only reviews of an output for HAProxy can share a check. */
+export const BACKEND = 'backend <%= item.metadata.name %> # <%= item.spec.line %>\n';
+
+export function backendsConfig(parts: ConfigParts = {}): RenderConfig {
+  const outputs = [output('haproxy.cfg', "<%~ group('lines') %>\n")];
+  return renderConfig({ components: [component('site', BACKEND)], outputs, ...parts });
+}
+
 export function siteObject(name: string, spec: object, metadata: object = {}): Readonly<Record<string, unknown>> {
   return { apiVersion: 'example.org/v1', kind: 'Site', metadata: { namespace: 'shop', name, ...metadata }, spec };
 }

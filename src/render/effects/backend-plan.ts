@@ -140,7 +140,7 @@ export class PlanDraft {
    * Updates the winning backends and their profiles, and calls `onMoved` for each backend whose winner changed. Returns
    * the plan's faults. It is called again after the objects at fault have been replaced.
    */
-  settle(onMoved: (backend: string) => void): readonly DeclarationFault[] {
+  settle(previous: BackendPlan, onMoved: (backend: string) => void): readonly DeclarationFault[] {
     for (const [owner, group] of this.#owners) {
       const declared = this.#pending.has(owner) ? undefined : this.host.declared(owner);
       if (declared !== undefined) this.install(group, owner, declared, declared);
@@ -153,7 +153,7 @@ export class PlanDraft {
       onMoved(name);
     }
     this.#moved.clear();
-    const faults = [...this.#unsettled].sort().flatMap((name) => this.#settleProfile(name));
+    const faults = [...this.#unsettled].sort().flatMap((name) => this.#settleProfile(name, previous));
     // Texts may now resolve their backend references, and a fault may still remove one of those backends.
     this.#isUnread = false;
     return faults;
@@ -194,9 +194,8 @@ export class PlanDraft {
     this.host.invalidate(backendKey(name));
   }
 
-  #settleProfile(name: string): readonly DeclarationFault[] {
-    if (this.profiles.count(name) > 1)
-      return conflictFaults(this.profiles, name, this.base.profiles, this.host.hasLost);
+  #settleProfile(name: string, previous: BackendPlan): readonly DeclarationFault[] {
+    if (this.profiles.count(name) > 1) return conflictFaults(this.profiles, name, previous.profiles, this.host.hasLost);
     const profile = this.profiles.first(name);
     const isNeeded = this.#needsDraft.count(name) > 0;
     this.#invalidateProfile(name, profile);

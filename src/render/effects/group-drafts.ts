@@ -50,9 +50,15 @@ export class GroupDrafts {
     return draft;
   }
 
-  /** The rank conflicts in the selected groups. */
-  rankFaults(isSelected: (group: string) => boolean, hasLost: HasLost): readonly DeclarationFault[] {
-    return [...this.#drafts].flatMap(([group, draft]) => (isSelected(group) ? draft.rankFaults(group, hasLost) : []));
+  /** The rank conflicts in the selected groups. What `previous` has is not at fault. */
+  rankFaults(
+    isSelected: (group: string) => boolean,
+    previous: ReadonlyMap<string, GroupState>,
+    hasLost: HasLost,
+  ): readonly DeclarationFault[] {
+    return [...this.#drafts].flatMap(([group, draft]) =>
+      isSelected(group) ? draft.rankFaults(group, previous.get(group) ?? EMPTY_GROUP, hasLost) : [],
+    );
   }
 
   /** Rewrites the chunks that refer to a backend whose winner has changed. */

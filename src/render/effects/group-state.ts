@@ -69,10 +69,10 @@ export class GroupDraft {
     return this.publications.replace(before.publications, after.publications);
   }
 
-  rankFaults(group: string, hasLost: HasLost): readonly DeclarationFault[] {
+  rankFaults(group: string, previous: GroupState, hasLost: HasLost): readonly DeclarationFault[] {
     const publications = this.#publications;
     if (publications === undefined || publications.mixed.size === 0) return [];
-    return rankFaults(group, publications, this.base.publications, hasLost);
+    return rankFaults(group, publications, previous.publications, hasLost);
   }
 
   #installUniques(before: InstanceResult, after: InstanceResult): void {

@@ -135,10 +135,15 @@ export class RenderHost {
     } while (this.#preparingChecks.size > 0);
   }
 
+  /** For renders that outlive the call that makes them. The caller has to close the result. */
+  openHandles(): RenderHandles {
+    // A new thread ignores the handles of a lost one.
+    return new RenderHandles((render) => this.#thread.tell('release', { render }));
+  }
+
   /** Runs `work`, and releases the renders that were made with its handles when it resolves or rejects. */
   async withRenders<T>(work: (handles: RenderHandles) => Promise<T>): Promise<T> {
-    // A new thread ignores the handles of a lost one.
-    const handles = new RenderHandles((render) => this.#thread.tell('release', { render }));
+    const handles = this.openHandles();
     try {
       return await work(handles);
     } finally {
@@ -209,6 +214,7 @@ export class RenderHost {
       reply = await thread.request('review', { ...body, resumes: review });
     }
     if (reply.render.kind === 'rendered') handles.add(reply.render.render);
+    if (reply.render.kind === 'paused') handles.add(reply.render.session);
     return reply;
   }
 

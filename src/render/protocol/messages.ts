@@ -32,7 +32,7 @@ import type { ValidationApi } from './validation.js';
  */
 
 export interface ReviewStats {
-  /** The part of `renderMs` that the thread spent on a CPU. */
+  /** The CPU time since the last instance started. */
   readonly cpuMs: number;
   readonly overlayMs: number;
   readonly renderMs: number;
@@ -156,6 +156,8 @@ export type ReviewRender =
   | { readonly kind: 'refused'; readonly reason: string }
   /** `review` is the number with which to resume or abandon it. */
   | (Suspended & { readonly review: number })
+  /** Its slice is over. The thread keeps the session until this handle is released. */
+  | { readonly kind: 'paused'; readonly session: number }
   | { readonly kind: 'cold' }
   /** The deadline passed before the render started. */
   | { readonly kind: 'late' };
@@ -233,7 +235,13 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
       readonly backlog?: BacklogUse | undefined;
       /** Objects that will be quarantined once the change is stored. */
       readonly leaveOut?: readonly ObjectRef[] | undefined;
+      /** Limits one slice, and so one instance. */
       readonly timeoutMs: number;
+      /** The CPU time after which the render pauses. By default, it does not. */
+      readonly sliceMs?: number;
+      /** The session of a render of this change that has paused before. It is rebased, unless the request `continues` it. */
+      readonly session?: number | undefined;
+      readonly continues?: boolean;
       readonly expiresAt: number;
       /** The suspended review to continue. If it is unknown, the review starts again. */
       readonly resumes?: number;
@@ -245,7 +253,7 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
    * cannot share any check.
    */
   combine: [
-    { readonly renders: readonly number[]; readonly dryRuns?: readonly number[]; readonly timeoutMs: number },
+    { readonly renders: readonly number[]; readonly timeoutMs: number },
     { readonly alone: readonly number[] } & (
       | { readonly render: number; readonly digest: string; readonly members: readonly number[] }
       | { readonly render: undefined }
@@ -262,8 +270,8 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
   acceptedFiles: [null, readonly FlatFile[]];
   /** What the newest committed render knows of an object; nothing is rendered. */
   explain: [{ readonly object: ObjectRef }, Explanation];
-  /** The narrowest sound check of the render. A render's plan does not change. */
-  checkPlan: [{ readonly render: number }, CheckPlan];
+  /** The narrowest sound check of the render, relative to the render `passed` if that is given. A render's plan does not change. */
+  checkPlan: [{ readonly render: number; readonly passed?: number | undefined }, CheckPlan];
   /** The files to check. `scope` is that of the render's plan, or `full`. */
   checkFiles: [{ readonly render: number; readonly scope: CheckScope }, readonly FlatFile[]];
   /** `scope` is that of the files which the findings are about. Default: `full`. */

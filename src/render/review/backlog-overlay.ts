@@ -48,7 +48,7 @@ class Access {
 }
 
 /** The backlog, as far as it has been rendered on one root. */
-interface Rendered {
+export interface RenderedBacklog {
   readonly root: RenderState;
   state: RenderState;
   readonly todo: Map<string, ObjectChange>;
@@ -65,17 +65,12 @@ interface Rendered {
  */
 export class BacklogOverlay {
   readonly #entries = new Map<string, { readonly change: ObjectChange; readonly revision: number }>();
-  #rendered: Rendered | undefined;
+  #rendered: RenderedBacklog | undefined;
 
   constructor(private readonly renderer: Renderer) {}
 
-  get state(): RenderState | undefined {
-    return this.#rendered?.state;
-  }
-
-  /** A superset of the inputs that differ from the accepted root. */
-  get touched(): ReadonlySet<string> {
-    return this.#rendered?.access.writes ?? new Set();
+  get rendered(): RenderedBacklog | undefined {
+    return this.#rendered;
   }
 
   add({ changes, revision, relist }: BacklogUpdate): void {
@@ -126,16 +121,7 @@ export class BacklogOverlay {
     return { kind: rendered.todo.size > 0 ? 'more' : 'done' };
   }
 
-  /** Undefined if the review neither reads what the backlog changes, nor changes what the backlog reads. */
-  relationTo(review: RenderSession, change: ObjectRef): BacklogRelation | undefined {
-    const rendered = this.#rendered;
-    if (rendered === undefined) return undefined;
-    if (rendered.phase !== 'ready' || rendered.faulty.overlaps(review, change)) return 'undecided';
-    if (!rendered.access.overlaps(review, change)) return undefined;
-    return rendered.access.isRewrittenBy(review, change) ? 'rewrites' : 'related';
-  }
-
-  #startOn(root: RenderState): Rendered {
+  #startOn(root: RenderState): RenderedBacklog {
     const todo = new Map([...this.#entries].map(([key, { change }]) => [key, change]));
     return { root, state: root, todo, access: new Access(), faulty: new Access(), phase: 'starting' };
   }
@@ -185,6 +171,17 @@ export class BacklogOverlay {
       throw error;
     }
   }
+}
+
+/** Undefined if the review neither reads what the backlog changes, nor changes what the backlog reads. */
+export function relationTo(
+  backlog: RenderedBacklog,
+  review: RenderSession,
+  change: ObjectRef,
+): BacklogRelation | undefined {
+  if (backlog.phase !== 'ready' || backlog.faulty.overlaps(review, change)) return 'undecided';
+  if (!backlog.access.overlaps(review, change)) return undefined;
+  return backlog.access.isRewrittenBy(review, change) ? 'rewrites' : 'related';
 }
 
 function allReadsOf(session: RenderSession): readonly string[] {

@@ -20,7 +20,6 @@ export interface Candidate extends ReviewedSession {
   readonly change: ObjectChange;
   readonly outputs: Outputs;
   readonly includesBacklog: boolean;
-  readonly isDryRun: boolean;
 }
 
 interface Member extends Candidate {
@@ -50,11 +49,8 @@ export function combineReviews(
   let alone: readonly number[] = [];
   const combine = (): Combined | undefined => {
     const all = candidates.map((candidate) => memberOf(renderer, candidate));
-    // Opaque writes may rely on each other, because they are stored together. A dry run is not stored.
-    alone = all.filter((member) => member.isOpaque && member.isDryRun).map(({ id }) => id);
-    const sharing = all.filter(({ id }) => !alone.includes(id));
-    const alike = sharing.filter((member) => member.isOpaque === sharing[0]?.isOpaque);
-    return renderTogether(renderer, withDistinctObjects(alike));
+    alone = all.filter((member) => member.isOpaque).map(({ id }) => id);
+    return renderTogether(renderer, withDistinctObjects(all.filter((member) => !member.isOpaque)));
   };
   try {
     const combined = runBounded(combine, timeoutMs);
@@ -111,13 +107,10 @@ function latestOf(members: readonly Member[]): Member {
 /** The members whose faults would be faults of these outputs too. */
 function preservedIn(renderer: Renderer, outputs: Outputs, members: readonly Member[]): readonly Member[] {
   const byParent = new Map<RenderState, CombinedEdits>();
-  return members.filter(({ parent, base, edits, isOpaque }) => {
-    // An output's own template can write all objects into one unit, which no two renders have in common.
-    const compared = (all: readonly Edit[]): readonly Edit[] =>
-      isOpaque ? all.filter(({ unit }) => unit.segment.kind !== 'template') : all;
+  return members.filter(({ parent, base, edits }) => {
     const combined =
-      byParent.get(parent) ?? new CombinedEdits(compared(editsBetween(outputsOf(renderer, parent, base), outputs)));
+      byParent.get(parent) ?? new CombinedEdits(editsBetween(outputsOf(renderer, parent, base), outputs));
     byParent.set(parent, combined);
-    return (isOpaque || !combined.hasSharedUnits) && combined.preserves(compared(edits));
+    return !combined.hasSharedUnits && combined.preserves(edits);
   });
 }

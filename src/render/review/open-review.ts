@@ -1,11 +1,16 @@
-import { cpuTimeMs } from '../../util/cpu-time.js';
 import type { ReviewStats, ThreadApi } from '../protocol/messages.js';
 import type { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
+import type { RenderedBacklog } from './backlog-overlay.js';
+import { TimeSlice } from './time-slice.js';
 
-/** The state of a review in progress. It outlives a timeout, and a suspended review resumes from it. */
+/** The state of a review in progress. It outlives a timeout, and a suspended or paused review resumes from it. */
 export class OpenReview {
   session: RenderSession | undefined;
+  /** An earlier review of the same change, until its session has been taken over. */
+  earlier: OpenReview | undefined;
+  /** The handle under which the session is kept, once it has needed more than one slice. */
+  handle: number | undefined;
   /** What the cluster has stored: the base, possibly with the backlog on top. */
   stored: RenderState;
   /** The state below the session: `stored`, possibly with the ledger on top. */
@@ -15,41 +20,38 @@ export class OpenReview {
   includesLedger = false;
   /** A tenant's raw lines were rendered. */
   raw = false;
+  readonly slice: TimeSlice;
   #startedAt = performance.now();
   #overlaidAt: number | undefined;
   #suspendedAt = 0;
-  /** The thread's CPU time when the overlay was done, and when the review was suspended. */
-  #cpuAtOverlay = 0;
-  #cpuAtSuspension = 0;
 
   constructor(
     readonly body: ThreadApi['review'][0],
     /** The accepted root when the review started. */
     readonly base: RenderState,
+    /** The backlog at that time. Reconcile may accept it before the review ends. */
+    readonly backlog: RenderedBacklog | undefined,
+    earlier?: OpenReview,
   ) {
     this.parent = this.stored = base;
+    this.earlier = earlier;
+    this.handle = earlier?.handle;
+    this.slice = earlier?.slice ?? new TimeSlice();
   }
 
   overlaid(): void {
     this.#overlaidAt = performance.now();
-    this.#cpuAtOverlay = cpuTimeMs();
   }
 
   suspend(): void {
     this.#suspendedAt = performance.now();
-    this.#cpuAtSuspension = cpuTimeMs();
   }
 
-  /** The time spent suspended does not count toward the timeout. */
+  /** The time spent suspended does not count as render time. */
   resume(): void {
     const waitedMs = performance.now() - this.#suspendedAt;
     this.#startedAt += waitedMs;
-    this.#cpuAtOverlay += cpuTimeMs() - this.#cpuAtSuspension;
     if (this.#overlaidAt !== undefined) this.#overlaidAt += waitedMs;
-  }
-
-  get busyMs(): number {
-    return performance.now() - this.#startedAt;
   }
 
   readonly stats = (): ReviewStats => {
@@ -58,7 +60,7 @@ export class OpenReview {
     return {
       overlayMs: overlaidAt - this.#startedAt,
       renderMs: now - overlaidAt,
-      cpuMs: Math.min(now - overlaidAt, cpuTimeMs() - this.#cpuAtOverlay),
+      cpuMs: this.slice.instanceCpuMs,
       includesLedger: this.includesLedger,
     };
   };

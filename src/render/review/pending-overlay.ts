@@ -151,8 +151,10 @@ export class PendingOverlay {
     return session.toState(from.outputs);
   }
 
-  #isCurrent({ base, parent }: ReviewedSession): boolean {
+  #isCurrent({ session, base, parent }: ReviewedSession): boolean {
     if (this.#entries.size === 0) this.#reset(base);
+    // It has been rebased since that render.
+    if (session.base !== parent) return false;
     return this.#base === base && parent === (this.#state ?? base) && this.#added.size === 0;
   }
 

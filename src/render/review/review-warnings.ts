@@ -5,6 +5,7 @@ import { objectPart, parseInstanceKey } from '../protocol/keys.js';
 import type { ObjectChange } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
 import { instancesOfObject } from '../worker/object-instances.js';
+import { type WinnerChanges, winnerChangesOf } from './winner-changes.js';
 
 /** All warnings of the reviewed object, and the new ones that the change causes for other objects. */
 export function warningsOf(session: RenderSession, change: ObjectChange): readonly string[] {
@@ -20,8 +21,9 @@ export function warningsOf(session: RenderSession, change: ObjectChange): readon
     .filter(isWarning);
   const messages = [...own.filter(isWarning), ...others].map((event) => event.message);
   const ownObject = objectPart(change.alias, change.namespace, change.name);
-  const lost = losses(session, new Set([ownObject, ...others.map(({ object }) => object)]));
-  return [...new Set([...messages, ...takeovers(session), ...lost, ...lostBackends(session, ownKeys)])];
+  const winners = winnerChangesOf(session);
+  const lost = losses(winners, new Set([ownObject, ...others.map(({ object }) => object)]));
+  return [...new Set([...messages, ...takeovers(winners), ...lost, ...lostBackends(session, ownKeys)])];
 }
 
 function isWarning({ type }: Pick<LogicalEvent, 'type'>): boolean {
@@ -32,9 +34,9 @@ function isWarning({ type }: Pick<LogicalEvent, 'type'>): boolean {
  * One warning for each object that loses ranked keys to no successor, such as the routes of a deleted class. Objects in
  * `warned` already have a warning that explains it.
  */
-function losses(session: RenderSession, warned: ReadonlySet<string>): readonly string[] {
+function losses(winners: WinnerChanges, warned: ReadonlySet<string>): readonly string[] {
   const lost = new Map<string, Set<string>>();
-  for (const { what, before, after } of claimChanges(session)) {
+  for (const { what, before, after } of claimChanges(winners)) {
     if (after !== undefined || warned.has(objectOf(before.owner))) continue;
     const title = titleOf(before);
     lost.set(title, (lost.get(title) ?? new Set()).add(what));
@@ -53,8 +55,8 @@ interface ClaimChange {
 }
 
 /** The ranked keys whose winner has changed, without those that their template keeps internal. */
-function claimChanges(session: RenderSession): readonly ClaimChange[] {
-  return session.winnerChanges.flatMap(({ cell, key, before, after }) => {
+function claimChanges(winners: WinnerChanges): readonly ClaimChange[] {
+  return winners.publications.flatMap(({ cell, key, before, after }) => {
     if (before === undefined || before.rank === '' || before.title === null) return [];
     return [{ what: before.title ?? `${cell} ${key}`, before, after }];
   });
@@ -66,9 +68,9 @@ function objectOf(instance: string): string {
 }
 
 /** Ranked keys and backends that pass from one object to another. */
-function takeovers(session: RenderSession): readonly string[] {
-  const keys = claimChanges(session).flatMap(({ what, before, after }) => takeover(what, before, after));
-  const backends = session.backendPlan.moves.flatMap(({ before, after }) =>
+function takeovers(winners: WinnerChanges): readonly string[] {
+  const keys = claimChanges(winners).flatMap(({ what, before, after }) => takeover(what, before, after));
+  const backends = winners.backends.flatMap(({ before, after }) =>
     sameText(before, after) ? [] : takeover(`backend ${after?.key}`, before, after),
   );
   return [...keys, ...backends];

@@ -1,6 +1,7 @@
+import { MAIN_FILE } from '../../config/render-config.js';
 import { IngestError } from '../../store/canonical.js';
 import { refKey } from '../protocol/keys.js';
-import { BacklogOverlay } from './backlog-overlay.js';
+import { BacklogOverlay, relationTo } from './backlog-overlay.js';
 import { PendingOverlay, type ReviewedSession } from './pending-overlay.js';
 import { RenderSuspended } from '../protocol/need.js';
 import { OpenReview } from './open-review.js';
@@ -11,22 +12,23 @@ import { readsOf } from '../worker/render-report.js';
 import type { Renderer } from '../worker/renderer.js';
 import { type Candidate, combineReviews } from './combine-reviews.js';
 import { applyChanges, outputsOf } from './overlay-outputs.js';
-import { accessOf, isSmall, readsOfReview } from './review-footprint.js';
+import { accessOf, isSmall } from './review-footprint.js';
 import { isRenderError, reviewFailure } from './review-failure.js';
 import { quarantinedReaders } from '../quarantine/suspects.js';
 import { denialsOf } from './review-denials.js';
 import { warningsOf } from './review-warnings.js';
 import { RenderSession } from '../session/render-session.js';
-import type { RenderState } from '../session/render-state.js';
+import { RenderPaused } from '../stages/instance-runner.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
-import { sameAnswer } from './same-answer.js';
+import { mayReferToLedger, readsLedger } from './ledger-dependence.js';
+import { canRebase, rebase } from './rebase.js';
 import { compareServedTraffic } from '../traffic/compare.js';
 import { shadowWarnings } from '../traffic/shadowed-routes.js';
 import { trafficWarnings } from '../traffic/warnings.js';
 import { RenderFailure } from '../stages/template-fault.js';
 
 /** What shared checks and the ledger need to know about a review's render. */
-type ReviewedRender = Omit<Candidate, 'id' | 'isDryRun'>;
+type ReviewedRender = Omit<Candidate, 'id'>;
 
 type ReviewBody = ThreadApi['review'][0];
 
@@ -35,8 +37,7 @@ interface Reviewed extends ReviewedSession {
   readonly digest: string;
   readonly unchanged: boolean;
   readonly needsCheck: boolean;
-  /** A tenant's raw lines were rendered. */
-  readonly raw: boolean;
+  readonly refersToLedger: boolean;
   readonly trafficWarnings: readonly string[];
 }
 
@@ -57,6 +58,8 @@ export class Reviewer {
   /** Reviews that wait for answers, by number. */
   readonly #suspended = new Map<number, OpenReview>();
   #lastSuspended = 0;
+  /** Reviews that have needed more than one slice, by handle. */
+  readonly #long = new Map<number, OpenReview>();
 
   constructor(
     private readonly renderer: Renderer,
@@ -71,12 +74,12 @@ export class Reviewer {
     if (review === undefined) return this.#replyTo(body, { kind: 'cold' });
     try {
       const render = this.#render(review, body);
-      const { session } = review;
+      const { session, backlog } = review;
       const isComplete = session !== undefined && (render.kind === 'rendered' || render.kind === 'fault');
       return this.#replyTo(
         body,
         render,
-        body.backlog && isComplete ? this.backlog.relationTo(session, body.change) : undefined,
+        body.backlog && backlog && isComplete ? relationTo(backlog, session, body.change) : undefined,
       );
     } catch (error) {
       // A ledger that cannot be rendered is dropped. That is safe, because it only makes reviews stricter.
@@ -148,6 +151,7 @@ export class Reviewer {
 
   release(render: number): void {
     this.#reviewed.delete(render);
+    this.#long.delete(render);
     this.renderer.renders.release(render);
   }
 
@@ -159,17 +163,20 @@ export class Reviewer {
     // The deferred work of a cold render must not count toward the review's timeout.
     this.renderer.finish();
     const expiresIn = body.expiresAt - Date.now();
-    const left = Math.min(body.timeoutMs - review.busyMs, expiresIn);
+    // The engine's work after the instances cannot pause, and grows with their number.
+    const timeoutMs = body.timeoutMs + review.slice.spentMs;
+    const left = Math.min(timeoutMs, expiresIn);
     if (left <= 0) return { kind: 'late' };
     const { progress } = this.renderer.context;
     progress.instance('');
     this.#open = review;
     try {
-      const latest = Math.min(this.maxTimeoutMs(body.timeoutMs) - review.busyMs, expiresIn);
-      const done = runBounded(() => this.#run(review), left, latest);
+      const latest = Math.min(this.maxTimeoutMs(timeoutMs), expiresIn);
+      const done = runBounded(() => this.#run(review, body.sliceMs), left, latest);
       return this.#rendered(review, done);
     } catch (error) {
       if (error instanceof RenderSuspended) return this.#suspend(review, error);
+      if (error instanceof RenderPaused) return this.#pause(review);
       return this.#failed(review, error);
     } finally {
       this.#open = undefined;
@@ -179,11 +186,12 @@ export class Reviewer {
 
   #start(body: ReviewBody): OpenReview | undefined {
     const base = this.renderer.accepted;
-    return base === undefined ? undefined : new OpenReview(body, base);
+    if (base === undefined) return undefined;
+    return new OpenReview(body, base, this.backlog.rendered, this.#long.get(body.session ?? 0));
   }
 
-  #resumed({ resumes = 0 }: ReviewBody): OpenReview | undefined {
-    const review = this.#suspended.get(resumes);
+  #resumed({ resumes = 0, session = 0, continues }: ReviewBody): OpenReview | undefined {
+    const review = this.#suspended.get(resumes) ?? (continues === true ? this.#long.get(session) : undefined);
     this.#suspended.delete(resumes);
     review?.resume();
     return review;
@@ -191,62 +199,96 @@ export class Reviewer {
 
   #suspend(review: OpenReview, { needs }: RenderSuspended): ReviewRender {
     review.suspend();
-    review.raw ||= this.renderer.context.host.rawLinesUsed;
     this.#suspended.set(++this.#lastSuspended, review);
     return { kind: 'suspended', needs, review: this.#lastSuspended };
   }
 
-  #failed({ body, session, stats }: OpenReview, error: unknown): ReviewRender {
+  #pause(review: OpenReview): ReviewRender {
+    review.suspend();
+    review.handle ??= this.renderer.renders.reserve();
+    this.#long.set(review.handle, review);
+    return { kind: 'paused', session: review.handle };
+  }
+
+  #failed({ body, session, handle, stats }: OpenReview, error: unknown): ReviewRender {
     if (session === undefined) throw error;
+    // Only the faults of templates leave a session that can run on.
+    if (handle !== undefined && !(error instanceof RenderFailure)) this.#long.delete(handle);
     if (error instanceof IngestError) return { kind: 'refused', reason: error.message };
     const executed = session.executedKeys.length;
     return { ...reviewFailure(error, session, body.change), executed, ...stats() };
   }
 
-  #run(review: OpenReview): Reviewed {
+  #run(review: OpenReview, sliceMs: number | undefined): Reviewed {
     const session = review.session ?? this.#overlaid(review);
     const { parent, base } = review;
     const { change } = review.body;
-    const { host, plan } = this.renderer.context;
-    const { config } = plan;
-    host.rawLinesUsed = false;
-    session.run();
-    const outputs = session.outputs();
-    const raw = host.rawLinesUsed || review.raw;
+    const { config } = this.renderer.context.plan;
+    review.slice.begin(sliceMs);
+    const outputs = this.#runTemplates(review, session);
     const unchanged = sameOutputs(base.outputs, outputs);
     const traffic = compareServedTraffic(config, review.parent.traffic, session.traffic);
     // A deletion is never denied. Its author gets the Events as warnings.
     const denials = change.text === undefined ? [] : denialsOf(session, change, traffic);
     if (denials.length > 0) throw new RenderFailure(denials);
     const shadowed = shadowWarnings(config, review.parent.traffic, session.traffic);
+    const needsCheck = !unchanged && !this.#addsNothing(review, session, outputs);
     return {
-      ...{ session, parent, base, outputs, unchanged, raw },
+      ...{ session, parent, base, outputs, unchanged, needsCheck },
       digest: outputsDigest(outputs),
-      needsCheck: !unchanged && !this.#addsNothing(review, session, outputs),
+      refersToLedger: needsCheck && mayReferToLedger(this.renderer, review, outputs),
       trafficWarnings: [...trafficWarnings(config, traffic), ...shadowed],
     };
   }
 
+  #runTemplates(review: OpenReview, session: RenderSession): Outputs {
+    const { host } = this.renderer.context;
+    host.rawLinesUsed = false;
+    try {
+      session.run();
+      return session.outputs();
+    } finally {
+      review.raw ||= host.rawLinesUsed;
+    }
+  }
+
   #overlaid(review: OpenReview): RenderSession {
-    const { body, base } = review;
+    const { body, base, backlog } = review;
     // The ledger is rendered separately, so that its executions and warnings are not attributed to this change.
-    const stored = body.backlog === 'include' || body.backlog === 'alone' ? this.backlog.state : undefined;
-    if (stored !== undefined) {
+    if (backlog !== undefined && (body.backlog === 'include' || body.backlog === 'alone')) {
+      const stored = backlog.state;
       const ledger = body.without === 'all' ? undefined : this.#ledger.onto(stored, body.without);
       review.stored = stored;
       review.parent = ledger?.state ?? stored;
-      review.parentTouched = [this.backlog.touched, ...(ledger ? [ledger.touched] : [])];
+      review.parentTouched = [backlog.access.writes, ...(ledger ? [ledger.touched] : [])];
       review.includesLedger = review.parent !== stored;
     } else if (body.without !== 'all') {
       review.parent = this.#ledger.over(base, body.change, body.without);
       review.parentTouched = [this.#ledger.touched];
       review.includesLedger = this.#ledger.holdsOthers(body.without);
     }
-    const session = (review.session = new RenderSession(this.renderer.context, review.parent));
-    const leftOut = (body.leaveOut ?? []).map((ref) => ({ ...ref, text: undefined }));
-    if (body.backlog !== 'alone') applyChanges(this.renderer, session, [...leftOut, body.change]);
+    const session = this.#openSession(review);
     review.overlaid();
     return session;
+  }
+
+  /** Takes over the session of an earlier review of the change, if there is one. */
+  #openSession(review: OpenReview): RenderSession {
+    const { body, parent, earlier, handle } = review;
+    const leftOut = (body.leaveOut ?? []).map((ref) => ({ ...ref, text: undefined }));
+    const changes = body.backlog === 'alone' ? [] : [...leftOut, body.change];
+    review.earlier = undefined;
+    review.slice.begin();
+    if (handle !== undefined) this.#long.set(handle, review);
+    if (earlier?.session !== undefined && canRebase(earlier.session, parent)) {
+      review.session = earlier.session;
+      review.raw = earlier.raw;
+      rebase(this.renderer, review.session, parent, changes);
+    } else {
+      review.session = new RenderSession(this.renderer.context, parent, review.slice);
+      applyChanges(this.renderer, review.session, changes);
+    }
+    return review.session;
   }
 
   /**
@@ -265,8 +307,10 @@ export class Reviewer {
     }
   }
 
-  #rendered({ body, stored, parentTouched, includesLedger, stats }: OpenReview, done: Reviewed): ReviewRender {
-    const { session, parent, base, outputs, digest, unchanged, needsCheck, raw } = done;
+  #rendered(review: OpenReview, done: Reviewed): ReviewRender {
+    const { body, stored, includesLedger, raw, stats } = review;
+    const { session, parent, base, outputs, digest, unchanged, needsCheck } = done;
+    const isOrdinary = body.leaveOut === undefined && body.backlog !== 'alone' && review.handle === undefined;
     const includesBacklog = stored !== base;
     const checked = { outputs, hasRawLines: raw, includesLedger: includesLedger || includesBacklog };
     const render = this.renderer.renders.keep({ ...checked, ...readsOf(session) });
@@ -279,26 +323,11 @@ export class Reviewer {
       digest,
       executed: session.executedKeys.length,
       warnings: [...done.trafficWarnings, ...warningsOf(session, body.change)],
-      shareable: !raw && body.leaveOut === undefined && body.backlog !== 'alone' && isSmall(session),
+      shareable: isOrdinary && !raw && outputs.has(MAIN_FILE) && isSmall(session),
       access: accessOf(session),
-      dependsOnLedger: this.#readsDiffer(session, parent, stored, parentTouched),
+      dependsOnLedger: done.refersToLedger || readsLedger(session, review),
       ...stats(),
     };
-  }
-
-  /** Whether the review would read other values on another parent state. The two differ only in `touched` inputs. */
-  #readsDiffer(
-    session: RenderSession,
-    parent: RenderState,
-    other: RenderState,
-    touched: readonly ReadonlySet<string>[],
-  ): boolean {
-    if (parent === other) return false;
-    const suspect = readsOfReview(session).filter((input) => touched.some((some) => some.has(input)));
-    if (suspect.length === 0) return false;
-    const { context } = this.renderer;
-    const [left, right] = [new RenderSession(context, parent), new RenderSession(context, other)];
-    return suspect.some((input) => !sameAnswer(input, left, right));
   }
 
   /** The quarantined objects that the author of this change is warned about (docs/internals/architecture.md#admission). */
@@ -312,10 +341,10 @@ export class Reviewer {
     });
   }
 
-  combine({ renders, dryRuns = [], timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {
+  combine({ renders, timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {
     const candidates = renders.flatMap((id) => {
       const reviewed = this.#reviewed.get(id);
-      return reviewed === undefined ? [] : [{ ...reviewed, id, isDryRun: dryRuns.includes(id) }];
+      return reviewed === undefined ? [] : [{ ...reviewed, id }];
     });
     return combineReviews(this.renderer, candidates, timeoutMs);
   }

@@ -27,6 +27,8 @@ interface Base {
 export class CheckPlanner {
   readonly #alwaysFull: ScopeReason | undefined;
   readonly #plans = new WeakMap<CheckedRender, PlannedCheck & CheckPlan>();
+  /** The renders that are compared with an earlier render of their own review, and the bases that those give. */
+  readonly #ownBases = new WeakMap<CheckedRender, Base>();
   #accepted: Base | undefined;
   #admitted: Base | undefined;
   #prepared: Base | undefined;
@@ -54,7 +56,10 @@ export class CheckPlanner {
     if (base !== undefined) this.#admitted = advance(base, render.outputs);
   }
 
-  plan(render: CheckedRender): CheckPlan {
+  /** `passed` is an earlier render of the same change, so only what others have changed since needs a check. */
+  plan(render: CheckedRender, passed?: CheckedRender): CheckPlan {
+    const below = passed && this.#baseOf(passed);
+    if (passed !== undefined && below !== undefined) this.#ownBases.set(render, advance(below, passed.outputs));
     const { scope, reason, digest } = this.#planned(render);
     return digest === undefined ? { scope, reason } : { scope, reason, digest };
   }
@@ -81,12 +86,14 @@ export class CheckPlanner {
     return planned;
   }
 
-  #baseOf({ includesLedger }: CheckedRender): Base | undefined {
-    return (includesLedger === true ? this.#admitted : undefined) ?? this.#accepted;
+  #baseOf(render: CheckedRender): Base | undefined {
+    const admitted = render.includesLedger === true ? this.#admitted : undefined;
+    return this.#ownBases.get(render) ?? admitted ?? this.#accepted;
   }
 
   #makePlan(render: CheckedRender): PlannedCheck & CheckPlan {
-    const { outputs, hasRawLines } = render;
+    const { outputs } = render;
+    const hasRawLines = render.hasRawLines === true && !this.#ownBases.has(render);
     const base = this.#baseOf(render);
     if (base === undefined) return { scope: 'full', reason: this.#alwaysFull ?? 'no-accepted-root' };
     const planned = planCheck(base.index, outputs, hasRawLines);

@@ -1,4 +1,5 @@
 import type { RenderConfig } from '../../config/render-config.js';
+import { differingKeys, nodeByKey } from '../../graph/generation.js';
 import type { GraphSession } from '../../graph/session.js';
 import type { ObjectEdit, StoreChange } from '../../store/object-store.js';
 import type { HttpContent } from '../../store/http-store.js';
@@ -11,8 +12,8 @@ import type { Contribution } from '../effects/contribution.js';
 import { Demand } from '../stages/demand.js';
 import { DerivedViews, type ViewsHost } from '../stages/derived-views.js';
 import type { InstanceResult } from '../stages/instance-result.js';
-import { InstanceRunner } from '../stages/instance-runner.js';
-import { CONTEXT_KEY, instanceKey, parseInstanceKey } from '../protocol/keys.js';
+import { InstanceRunner, type Pacer } from '../stages/instance-runner.js';
+import { CONTEXT_KEY, instanceKey, isInstanceKey, parseInstanceKey } from '../protocol/keys.js';
 import type { Outputs } from '../output/output-tree.js';
 import { OutputRuns } from '../output/output-runs.js';
 import { PendingInstances } from '../stages/pending-instances.js';
@@ -63,12 +64,16 @@ export class RenderSession {
   #context: RenderConfig['extraContext'];
   /** Whether an instance may have read a binding or a derived view in this session. */
   #hasViewReaders = false;
+  /** The state below the session's own layer. */
+  readonly #origin: RenderState;
 
   constructor(
     readonly context: RenderContext,
-    readonly base: RenderState,
+    base: RenderState,
+    pacer?: Pacer,
   ) {
     const { plan } = context;
+    this.#origin = base;
     this.#snapshots = new PinnedSnapshots(plan, base.snapshots);
     this.#contents = new PinnedContents(base.contents, context.contents);
     this.#results = new SessionResults(
@@ -78,7 +83,7 @@ export class RenderSession {
       (instance) => (this.graph.valueOf(instance) as InstanceResult | undefined)?.declared,
     );
     this.#pending = new PendingInstances(plan);
-    this.#runner = new InstanceRunner(context, this, this.#pending);
+    this.#runner = new InstanceRunner(context, this, this.#pending, pacer);
     this.outputRuns = new OutputRuns(base.outputRuns, this.#touched);
     this.#context = base.context ?? context.host.extraContext;
     const stages = this.#stagesHost();
@@ -113,9 +118,42 @@ export class RenderSession {
     };
   }
 
+  /** The state that the session's changes are compared with. */
+  get base(): RenderState {
+    return this.#results.base;
+  }
+
+  /** Makes `changed` relative to another state. The caller applies the edits that lead to its objects. */
+  moveTo(base: RenderState): void {
+    for (const key of differingKeys(this.base.generation, base.generation)) {
+      if (!isInstanceKey(key)) continue;
+      this.#results.compareAgain({
+        instance: plannedInstance(this.context.plan, parseInstanceKey(key), key),
+        before: nodeByKey(base.generation, key)?.value as InstanceResult | undefined,
+        after: this.graph.valueOf(key) as InstanceResult | undefined,
+      });
+    }
+    this.#results.base = base;
+    if (base.absent !== this.absent) this.followAbsence(base.absent);
+  }
+
+  get hasMoved(): boolean {
+    return this.#results.isComparedAgain;
+  }
+
+  get isPaused(): boolean {
+    return this.#runner.isPaused;
+  }
+
   /** Created on first use. Reading committed results needs no graph, and the base's graph may not be built yet. */
   get graph(): GraphSession {
-    this.#graph ??= openStageGraph(this.base.generation, this.#runner, this.#pending, this.#activation, this.#bindings);
+    this.#graph ??= openStageGraph(
+      this.#origin.generation,
+      this.#runner,
+      this.#pending,
+      this.#activation,
+      this.#bindings,
+    );
     return this.#graph;
   }
 
@@ -283,14 +321,16 @@ export class RenderSession {
    * - RenderStopped, if it is cancelled or out of heap.
    * - RenderSuspended, if a wave needs data from the main thread. The next call resumes that wave. Later waves wait,
    *   because they may read what it publishes.
+   * - RenderPaused, if the pacer says so. The next call goes on with the next instance.
    */
   run(): void {
     this.context.progress.stage('instances');
     const { owners } = this.#pending;
-    for (const { alias, edit } of this.bodies?.takeChanged() ?? []) this.applyEdits(alias, [edit]);
+    const refetched = this.isPaused ? undefined : this.bodies?.takeChanged();
+    for (const { alias, edit } of refetched ?? []) this.applyEdits(alias, [edit]);
     this.demand.begin();
     this.#bindings.settle();
-    if (owners.size > 0) this.#runner.run(owners, this.#install);
+    if (owners.size > 0 || this.isPaused) this.#runner.run(owners, this.#install);
     this.#views.settle();
     this.#hasViewReaders = true;
     this.#activation.settle();
@@ -382,7 +422,7 @@ export class RenderSession {
     const { groups, effects, files } = this.#results;
     return sealed({
       generation: this.graph.toGeneration(),
-      gatedInstances: this.base.gatedInstances + this.#activation.gained,
+      gatedInstances: this.#origin.gatedInstances + this.#activation.gained,
       snapshots: this.#snapshots.all,
       contents: this.#contents.all,
       bindings: this.#bindings.rows,

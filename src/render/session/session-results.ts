@@ -4,7 +4,7 @@ import type { WinnerChange } from '../effects/contribution-index.js';
 import type { DeclaredPlan } from '../effects/declared-plan.js';
 import { EffectDraft } from '../effects/effect-index.js';
 import { GroupDrafts } from '../effects/group-drafts.js';
-import { EMPTY_RESULT } from '../stages/instance-result.js';
+import { EMPTY_RESULT, sameResult } from '../stages/instance-result.js';
 import { TrafficDraft } from '../traffic/traffic-index.js';
 import type { RenderPlan } from './plan.js';
 import type { DeclarationFault } from '../effects/plan-faults.js';
@@ -19,6 +19,8 @@ import { type GroupWinnerChange, SelectionInvalidation } from './selection-inval
 export class SessionResults {
   /** Stays empty in a cold render, where everything is new. */
   readonly changed = new Map<string, ChangedInstance>();
+  /** `changed` has been compared with another state than the one that the session started on. */
+  isComparedAgain = false;
   readonly groups: GroupDrafts;
   readonly effects: EffectDraft;
   readonly traffic: TrafficDraft;
@@ -31,7 +33,8 @@ export class SessionResults {
 
   constructor(
     private readonly plan: RenderPlan,
-    private readonly base: RenderState,
+    /** The state that changes are compared with, and whose declarations win a conflict. */
+    public base: RenderState,
     touch: (input: string) => void,
     declared: (owner: string) => DeclaredPlan | undefined,
   ) {
@@ -66,7 +69,11 @@ export class SessionResults {
 
   /** The rank conflicts among a completed wave's publications. */
   rankFaults(wave: number): readonly DeclarationFault[] {
-    return this.groups.rankFaults((group) => this.plan.groups.get(group)?.wave === wave, this.base.hasLost);
+    return this.groups.rankFaults(
+      (group) => this.plan.groups.get(group)?.wave === wave,
+      this.base.groups,
+      this.base.hasLost,
+    );
   }
 
   endWave(number: number): void {
@@ -88,7 +95,18 @@ export class SessionResults {
   #remember(change: ChangedInstance): void {
     const { key } = change.instance;
     const first = this.changed.get(key);
-    this.changed.set(key, first === undefined ? change : { ...change, before: first.before });
+    const net = first === undefined ? change : { ...change, before: first.before };
+    if (this.isComparedAgain) this.compareAgain(net);
+    else this.changed.set(key, net);
+  }
+
+  /** Replaces an entry of `changed`. What the session and its new base have in common is no change. */
+  compareAgain(change: ChangedInstance): void {
+    const { instance, before, after } = change;
+    const isSame = before === after || (before !== undefined && after !== undefined && sameResult(before, after));
+    this.isComparedAgain = true;
+    if (isSame) this.changed.delete(instance.key);
+    else this.changed.set(instance.key, change);
   }
 
   /** Passes a changed winner on to the backend plan, to its readers and to the directory output of its cell. */
@@ -109,7 +127,7 @@ export class SessionResults {
 
   /** After all waves: selects the winning backends, and returns the plan's faults. */
   settlePlan(): readonly DeclarationFault[] {
-    return this.backendPlan.settle((backend) => this.groups.followBackend(backend));
+    return this.backendPlan.settle(this.base.backendPlan, (backend) => this.groups.followBackend(backend));
   }
 
   /** In a cold render, a wave's publications have no readers until a later wave or the outputs begin. */

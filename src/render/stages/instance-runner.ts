@@ -26,8 +26,22 @@ export interface RunningRender extends ProjectingRender {
   ownerReads(ref: ObjectRef): readonly string[];
 }
 
-/** Why instances of a wave did not complete. */
-interface WaveProblems {
+/** Decides when a render lets other work have the thread. */
+export interface Pacer {
+  mayStartInstance(): boolean;
+}
+
+/** The pacer has stopped the render between two instances. The session takes no edits until it has run on. */
+export class RenderPaused extends Error {
+  override readonly name = 'RenderPaused';
+  readonly code = 'RENDER_PAUSED';
+}
+
+/** A wave that is being run. */
+interface WaveRun {
+  readonly rest: Iterator<PlannedInstance>;
+  next: IteratorResult<PlannedInstance>;
+  /** Why instances did not complete. */
   readonly faults: RenderFault[];
   readonly needs: Need[];
 }
@@ -42,12 +56,18 @@ export class InstanceRunner {
   /** A `performance.now()` time. */
   runningSince = 0;
   #done = 0;
+  readonly #paused = new Map<PendingWave, WaveRun>();
 
   constructor(
     private readonly context: RenderContext,
     private readonly render: RunningRender,
     private readonly pending: PendingInstances,
+    private readonly pacer?: Pacer,
   ) {}
+
+  get isPaused(): boolean {
+    return this.#paused.size > 0;
+  }
 
   /**
    * Installs each result at once, which is safe because no instance reads its own wave's publications. After the whole
@@ -55,19 +75,25 @@ export class InstanceRunner {
    * Suspension comes first, so that what is quarantined does not depend on what this thread has cached.
    */
   run(wave: PendingWave, install: (change: ChangedInstance) => void): void {
-    const problems: WaveProblems = { faults: [], needs: [] };
-    for (const instance of wave.take()) {
-      const change = this.#runInstance(instance, problems);
+    const run = this.#paused.get(wave) ?? startRun(wave);
+    this.#paused.delete(wave);
+    while (run.next.done !== true && this.pacer?.mayStartInstance() !== false) {
+      const change = this.#runInstance(run.next.value, run);
       if (change !== undefined) install(change);
+      run.next = run.rest.next();
     }
     // From here on, a timeout or heap overflow is not attributed to an instance.
     this.running = undefined;
     this.context.progress.rest();
-    if (problems.needs.length > 0) throw new RenderSuspended(distinct(problems.needs));
-    if (problems.faults.length > 0) throw new RenderFailure(problems.faults);
+    if (run.next.done !== true) {
+      this.#paused.set(wave, run);
+      throw new RenderPaused();
+    }
+    if (run.needs.length > 0) throw new RenderSuspended(distinct(run.needs));
+    if (run.faults.length > 0) throw new RenderFailure(run.faults);
   }
 
-  #runInstance(instance: PlannedInstance, { faults, needs }: WaveProblems): ChangedInstance | undefined {
+  #runInstance(instance: PlannedInstance, { faults, needs }: WaveRun): ChangedInstance | undefined {
     this.#beforeInstance(instance);
     const { key, isNew } = instance;
     const { graph } = this.render;
@@ -132,4 +158,9 @@ export class InstanceRunner {
     const showsValue = !isSecret && (isOwn || derivedBy === undefined);
     return { ...fault, value: showsValue ? fault.value : undefined, ...(derivedBy === undefined ? {} : { derivedBy }) };
   }
+}
+
+function startRun(wave: PendingWave): WaveRun {
+  const rest = wave.take()[Symbol.iterator]();
+  return { rest, next: rest.next(), faults: [], needs: [] };
 }

@@ -10,15 +10,8 @@ export type Handlers = {
   readonly [Name in RequestName]: (body: ThreadApi[Name][0], id: number | undefined) => ThreadApi[Name][1];
 };
 
-/** Reviews and their notifications, which run under a shared timeout. */
-const REVIEW_REQUESTS: ReadonlySet<RequestName> = new Set([
-  'review',
-  'remember',
-  'forget',
-  'release',
-  'supply',
-  'abandon',
-]);
+/** These run under the timeout that reviews share. */
+const REVIEW_NOTIFICATIONS: ReadonlySet<RequestName> = new Set(['remember', 'forget', 'release', 'supply', 'abandon']);
 
 /** These replies hold megabytes of text, for which a structured clone is several times faster than JSON. */
 const LARGE: ReadonlySet<RequestName> = new Set(['files', 'checkFiles', 'texts', 'acceptedFiles']);
@@ -126,7 +119,7 @@ export class RequestLoop {
       if (leftMs <= 0) return;
       const [request] = this.#inbox;
       if (request === undefined) this.#await(leftMs);
-      else if (REVIEW_REQUESTS.has(request.name)) this.#answer(request);
+      else if (sharesTimeout(request)) this.#answer(request);
       else return;
     }
   }
@@ -148,4 +141,9 @@ export class RequestLoop {
     // The reply may have been sent already. The main thread ignores a second one.
     if (stopped?.id !== undefined) this.#send(stopped.reply ?? { id: stopped.id, body: review ?? null });
   }
+}
+
+/** A review that has paused before has a longer timeout. */
+function sharesTimeout({ name, body }: RequestMessage): boolean {
+  return name === 'review' ? (body as ThreadApi['review'][0]).session === undefined : REVIEW_NOTIFICATIONS.has(name);
 }

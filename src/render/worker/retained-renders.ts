@@ -22,6 +22,11 @@ export class RetainedRenders<Committed> {
     return this.#last;
   }
 
+  /** A number for something else that the main thread releases like a render. */
+  reserve(): number {
+    return ++this.#last;
+  }
+
   /** Throws when the render is not kept any more. */
   of(id: number): RetainedRender {
     const render = this.find(id);

@@ -1,14 +1,14 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { CheckBatcher } from '../../../src/admission/check-batcher.js';
 import { post } from '../../admission/posting.js';
-import { component, renderConfig, site } from '../../support/render-config.js';
+import { BACKEND, backendsConfig, component, site } from '../../support/render-config.js';
 import { renderReview } from '../../support/rooted-host.js';
 import { openRooted } from '../../support/runtime-world.js';
 import { byLine, Held, ScriptedChecker, silently, unavailable } from '../../support/scripted-checker.js';
 import { until } from '../../support/until.js';
 
-const config = renderConfig({
-  components: [component('site', '<% if (item.spec.loop) for (;;); %>\n<%= item.spec.line %>\n')],
+const config = backendsConfig({
+  components: [component('site', `<% if (item.spec.loop) for (;;); %>\n${BACKEND}`)],
   render: { timeoutMs: 1_500 },
 });
 const throwing = () => Promise.reject(new Error('a bug'));
@@ -51,10 +51,14 @@ describe('the renders of a review are released', () => {
     expect(await rendersOf(byLine, work)).toEqual({ made: 1, retained: 0 });
   });
 
-  it('when its deadline passes during the check', async () => {
-    const work = async () =>
+  it('when its deadline passes during the check, and its retry has a verdict', async () => {
+    const check = new Held();
+    const work = async () => {
       expect(await post(world, 'a', { line: 'fine' }, { timeout: '1s' })).toMatchObject({ code: 504 });
-    expect(await rendersOf(new Held().verdict, work)).toMatchObject({ retained: 0 });
+      check.end();
+      expect(await post(world, 'a', { line: 'fine' })).toMatchObject({ allowed: true });
+    };
+    expect(await rendersOf(check.verdict, work)).toMatchObject({ retained: 0 });
   });
 
   it('when its caller aborts during the check', async () => {

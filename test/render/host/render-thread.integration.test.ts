@@ -68,7 +68,7 @@ describe('a review that does not come to an end', () => {
       { kind: 'rendered', executed: 1 },
       null,
       { kind: 'timeout', own: true, instance: SITE_A },
-      { kind: 'rendered', executed: 1, dependsOnLedger: false },
+      { kind: 'rendered', executed: 1 },
       null,
       'one\n',
     ]);
@@ -273,10 +273,10 @@ describe('the protocol', () => {
     const wins = "shared.select('claims', 'hosts', item.spec.host) === item.metadata.name";
     const winner = component(
       'site',
-      `<% if (${wins}) { %>\n<%= item.spec.host %> <%= item.metadata.name %>\n<% } %>\n`,
+      `<% if (${wins}) { %>\nbackend <%= item.spec.host %>-<%= item.metadata.name %>\n<% } %>\n`,
       { consumes: ['claims'] },
     );
-    const main = output('out.txt', "<%~ group('lines') %>\n<%= values('claims', 'hosts').join('+') %>.\n");
+    const main = output('haproxy.cfg', "<%~ group('lines') %>\n");
     const running = started({ components: [claims, winner], outputs: [main] });
     await settled(running);
     const renders: number[] = [];
@@ -291,7 +291,9 @@ describe('the protocol', () => {
     const combined = await running.request('combine', { renders, timeoutMs: 1_000 });
     if (combined.render === undefined) throw new Error('nothing is combined');
     expect(combined.members).toEqual(renders.slice(0, 2));
-    expect(await running.request('files', { render: combined.render })).toMatchObject([{ text: 'h1 a\nh2 b\na+b.\n' }]);
+    expect(await running.request('files', { render: combined.render })).toMatchObject([
+      { text: 'backend h1-a\nbackend h2-b\n' },
+    ]);
   });
 
   it('drops what was known of a store that is replaced', async () => {

@@ -1,0 +1,134 @@
+import type { RenderHost } from '../render/host/render-host.js';
+import { refKey } from '../render/protocol/keys.js';
+import { type Decision, type Judgement, unjudged, withoutWork } from './decision.js';
+import { endsInTime, type ReviewRequest } from './judge-call.js';
+import { unjudgedMessage } from './messages.js';
+import type { Place } from './review-line.js';
+import { ReviewProgress } from './review-progress.js';
+import { contentDigest } from './reviewed-change.js';
+
+/** The work that one request has started. */
+export interface Attempt {
+  readonly place: Place;
+  /** Never rejects. */
+  readonly judgement: Promise<Judgement>;
+}
+
+interface Kept {
+  readonly request: ReviewRequest;
+  readonly digest: string;
+  readonly expiry: NodeJS.Timeout;
+  attempt: Attempt;
+  attempts: number;
+  /** What the previous attempt came to after its client had been answered. */
+  previous?: Decision;
+  /** When the last request for it was answered. Infinity while one is open. */
+  askedAt: number;
+}
+
+/** Each can hold a render of most of the cluster in memory. */
+const MAX_USERS = 4;
+/** Twice the tries of client-go. Each attempt keeps its renders. */
+const MAX_ATTEMPTS = 22;
+/** Without a retry for this long, a review makes room for another. */
+const ABANDONED_MS = 5_000;
+/** Without a retry for this long, a review is dropped. */
+export const KEPT_MS = 120_000;
+
+/**
+ * Lets one review of each user go on after its deadline, because a retry that started again would miss it again. The retry does
+ * not get the old verdict. It is judged on its own inputs, with the progress so far (docs/internals/architecture.md#long-reviews).
+ */
+export class ContinuedReviews {
+  /** By user. */
+  readonly #kept = new Map<string, Kept>();
+
+  constructor(
+    private readonly host: Pick<RenderHost, 'openHandles'>,
+    private readonly start: (request: ReviewRequest, progress: ReviewProgress) => Attempt,
+  ) {}
+
+  /** Answers by the request's deadline. `willRetry` is false if the change is admitted without a verdict too. */
+  async judge(request: ReviewRequest, willRetry: boolean): Promise<Judgement> {
+    const kept = willRetry ? this.#keptFor(request) : undefined;
+    if (kept === undefined) return this.#judgeAnew(request, willRetry);
+    kept.askedAt = Infinity;
+    kept.expiry.refresh();
+    const judgement = await this.#resume(request, kept);
+    kept.askedAt = performance.now();
+    if (judgement.decision.kind !== 'unjudged' || kept.attempts >= MAX_ATTEMPTS) this.#drop(kept);
+    return judgement;
+  }
+
+  close(): void {
+    for (const kept of this.#kept.values()) this.#drop(kept);
+  }
+
+  async #judgeAnew(request: ReviewRequest, willRetry: boolean): Promise<Judgement> {
+    const progress = new ReviewProgress(this.host.openHandles());
+    const attempt = this.start(request, progress);
+    const keep = (): boolean => willRetry && !request.signal.aborted && this.#keep(request, attempt);
+    if (!(await endsInTime(request, attempt.judgement))) {
+      if (progress.isCostly && keep()) return continuing(attempt);
+      attempt.place.leave();
+    }
+    const judgement = await attempt.judgement;
+    const { kind, reason } = judgement.decision;
+    const isWorthKeeping = kind === 'unjudged' && (progress.isLong || reason === 'checker-aborted');
+    if (!isWorthKeeping || !keep()) progress.handles.close();
+    return judgement;
+  }
+
+  async #resume(request: ReviewRequest, kept: Kept): Promise<Judgement> {
+    const { place, judgement } = kept.attempt;
+    if (!(await endsInTime(request, judgement))) return continuing(kept.attempt, kept.previous);
+    if (place.isAnswered) kept.previous = (await judgement).decision;
+    kept.attempt = this.start(request, place.progress);
+    kept.attempts++;
+    const isInTime = await endsInTime(request, kept.attempt.judgement);
+    return isInTime ? kept.attempt.judgement : continuing(kept.attempt, kept.previous);
+  }
+
+  #keptFor({ user, reviewed: { change } }: ReviewRequest): Kept | undefined {
+    const kept = this.#kept.get(user);
+    if (kept === undefined || kept.askedAt === Infinity) return undefined;
+    if (refKey(kept.request.reviewed.change) !== refKey(change)) return undefined;
+    if (kept.digest === contentDigest(change)) return kept;
+    // The user has replaced that change.
+    this.#drop(kept);
+    return undefined;
+  }
+
+  /** Returns false if there is no room. */
+  #keep(request: ReviewRequest, attempt: Attempt): boolean {
+    const own = this.#kept.get(request.user);
+    if (own !== undefined || this.#kept.size >= MAX_USERS) {
+      const rivals = own === undefined ? [...this.#kept.values()] : [own];
+      const abandoned = rivals.find(({ askedAt }) => performance.now() - askedAt > ABANDONED_MS);
+      if (abandoned === undefined) return false;
+      this.#drop(abandoned);
+    }
+    const digest = contentDigest(request.reviewed.change);
+    const expiry = setTimeout(() => this.#drop(kept), KEPT_MS).unref();
+    const kept: Kept = { request, digest, expiry, attempt, attempts: 1, askedAt: performance.now() };
+    this.#kept.set(request.user, kept);
+    attempt.place.progress.hasMissedDeadline = true;
+    return true;
+  }
+
+  #drop({ request, expiry, attempt: { place, judgement } }: Kept): void {
+    this.#kept.delete(request.user);
+    clearTimeout(expiry);
+    place.leave();
+    void judgement.then(() => place.progress.handles.close());
+  }
+}
+
+function continuing({ place }: Attempt, previous?: Decision): Judgement {
+  place.isAnswered = true;
+  const cause = 'this review needs more time than one request has, and goes on in the background';
+  const hasFailed = previous !== undefined && previous.kind !== 'allowed';
+  const earlier = hasFailed ? `; its previous run ended with: ${previous.message.split('\n')[0]}` : '';
+  const fix = 'apply the same change again within two minutes; kubectl, Helm and Flux do that by themselves';
+  return withoutWork(unjudged('continuing', unjudgedMessage(cause + earlier, fix), 504));
+}

@@ -1,0 +1,46 @@
+import { cpuTimeMs } from '../../util/cpu-time.js';
+import type { Pacer } from '../stages/instance-runner.js';
+
+interface Instant {
+  readonly wallMs: number;
+  readonly cpuMs: number;
+}
+
+/** Pauses a review's render when it has used the CPU time of its turn, and measures the instance that is running. */
+export class TimeSlice implements Pacer {
+  /** The wall time of the slices that have ended in a pause. */
+  spentMs = 0;
+  #lengthMs = Infinity;
+  #start = now();
+  #instanceStart: Instant | undefined;
+
+  begin(lengthMs = Infinity): void {
+    this.#lengthMs = lengthMs;
+    this.#start = now();
+    this.#instanceStart = undefined;
+  }
+
+  /** The first instance of a slice always runs, so each slice makes progress. */
+  mayStartInstance(): boolean {
+    const instant = now();
+    if (this.#instanceStart !== undefined && cpuBetween(this.#start, instant) >= this.#lengthMs) {
+      this.spentMs += instant.wallMs - this.#start.wallMs;
+      return false;
+    }
+    this.#instanceStart = instant;
+    return true;
+  }
+
+  /** The CPU time since the last instance started, or else since the slice did. */
+  get instanceCpuMs(): number {
+    return cpuBetween(this.#instanceStart ?? this.#start, now());
+  }
+}
+
+function now(): Instant {
+  return { wallMs: performance.now(), cpuMs: cpuTimeMs() };
+}
+
+function cpuBetween(from: Instant, to: Instant): number {
+  return Math.min(to.wallMs - from.wallMs, to.cpuMs - from.cpuMs);
+}

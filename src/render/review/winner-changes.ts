@@ -1,0 +1,37 @@
+import type { BackendMove } from '../effects/backend-plan.js';
+import { sameWinner } from '../effects/contribution.js';
+import { BACKENDS } from '../effects/declared-plan.js';
+import { selectKey } from '../protocol/keys.js';
+import { RenderSession } from '../session/render-session.js';
+import type { GroupWinnerChange } from '../session/selection-invalidation.js';
+import { backendsOf } from '../stages/instance-result.js';
+
+export interface WinnerChanges {
+  readonly publications: readonly GroupWinnerChange[];
+  readonly backends: readonly BackendMove[];
+}
+
+/** The winners that differ from those of the session's base. What a rebased session has recorded includes other people's changes. */
+export function winnerChangesOf(session: RenderSession): WinnerChanges {
+  if (!session.hasMoved) return { publications: session.winnerChanges, backends: session.backendPlan.moves };
+  const base = new RenderSession(session.context, session.base);
+  const publications = new Map<string, GroupWinnerChange>();
+  const names = new Set(session.backendPlan.moves.flatMap(({ before, after }) => (before ?? after)?.key ?? []));
+  for (const change of session.changed.values()) {
+    const { group } = change.instance.spec;
+    for (const result of [change.before, change.after]) {
+      if (result === undefined) continue;
+      for (const name of backendsOf(result)) names.add(name);
+      for (const { cell, key } of result.publications) {
+        const [before, after] = [base.winner(group, cell, key), session.winner(group, cell, key)];
+        if (!sameWinner(before, after))
+          publications.set(selectKey(group, cell, key), { group, cell, key, before, after });
+      }
+    }
+  }
+  const backends = [...names].map((name) => ({
+    before: base.backendPlan.backends.winner(BACKENDS, name),
+    after: session.backendPlan.backends.winner(BACKENDS, name),
+  }));
+  return { publications: [...publications.values()], backends };
+}

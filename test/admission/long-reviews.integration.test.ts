@@ -1,0 +1,160 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { randomUUID } from 'node:crypto';
+import { USUAL_COMMAND } from '../../src/config/render-config.js';
+import { component, output, renderConfig, site } from '../support/render-config.js';
+import { openRooted } from '../support/runtime-world.js';
+import { byLine, Held, ScriptedChecker } from '../support/scripted-checker.js';
+import { post } from './posting.js';
+
+const READERS = 300;
+/** Half a second for each try. */
+const HURRIED = { timeout: '1s', user: 'operator' };
+
+/** Every site reads the site `shared`, and spins for a few milliseconds if that says so. */
+const READER = `<% const common = resources.sites.find('shop', 'shared')?.spec ?? {}; %>
+<% if (common.spin) for (let at = 0; at < 1e7; at++); %>
+<% if (common.forbids && common.forbids === item.spec.line) throw new Error('forbidden'); %>
+backend <%= item.metadata.name %>
+  # <%= item.spec.line %> <%= common.refuses === item.spec.line ? 'refused' : (common.line ?? '') %>
+`;
+/** A change of the site `global` needs a check of the whole text. */
+const MAIN = `global
+  # <%= resources.sites.find('shop', 'global')?.spec.line ?? '' %>
+defaults
+  mode http
+<%~ group('lines') %>
+`;
+
+let world;
+afterEach(() => world.close());
+
+async function open({ readers = 3, scope = 'change' } = {}) {
+  const checker = new ScriptedChecker();
+  const config = renderConfig({
+    components: [component('site', READER)],
+    outputs: [output('haproxy.cfg', MAIN)],
+    check: { scope, command: USUAL_COMMAND },
+    admission: { renderTimeoutMs: 500 },
+  });
+  const objects = Array.from({ length: readers }, (_, at) => site(`r${at}`, { line: `r${at}` }));
+  world = await openRooted({ config, objects, checker });
+  return checker;
+}
+
+/** Like the API server, this gives each try of a creation its own uid and time. */
+function tryCreate(name, spec, posting = HURRIED) {
+  const metadata = { uid: randomUUID(), creationTimestamp: new Date().toISOString() };
+  return post(world, name, spec, { ...posting, metadata });
+}
+
+async function untilJudged(send, between = () => undefined) {
+  for (let tries = 1; tries < 100; tries++) {
+    const reply = await send();
+    if (reply.allowed || reply.code < 500) return { ...reply, tries };
+    await between(tries);
+  }
+  throw new Error('no verdict');
+}
+
+/** Holds the checks of reviews that have this word. */
+function holdChecksOf(checker, word) {
+  const held = new Held();
+  checker.verdict = async (request) => {
+    const [{ text }] = await request.files();
+    return request.lane === 'admission' && text.includes(word) ? held.verdict(request) : byLine(request);
+  };
+  return held;
+}
+
+const reviewChecks = (checker) => checker.seen.filter(({ lane }) => lane === 'admission');
+
+describe('a render that takes longer than the deadline and admission.renderTimeout', () => {
+  it('passes on a retry, and runs each reader once although the inputs keep changing', async () => {
+    await open({ readers: READERS });
+    const reply = await untilJudged(
+      () => tryCreate('shared', { line: 'new', spin: true }),
+      (tries) => world.store(site('r0', { line: `version ${tries}` })),
+    );
+    expect(reply.allowed).toBe(true);
+    expect(world.records[0]).toMatchObject({ reason: 'continuing', code: 504 });
+    expect(reply.executed).toBeGreaterThan(READERS);
+    expect(reply.executed).toBeLessThanOrEqual(READERS + reply.tries + 1);
+  });
+
+  it('lets other reviews and stored changes pass before it ends', async () => {
+    await open({ readers: 20 * READERS });
+    const send = () => tryCreate('shared', { line: 'new', spin: true });
+    expect(await send()).toMatchObject({ reason: 'continuing', retryAfterSeconds: 1 });
+    for (const user of ['developer', 'operator'])
+      expect(await post(world, user, { line: user }, { user })).toMatchObject({ reason: 'passed' });
+    await world.store(site('r0', { line: 'moved' }));
+    expect((await world.runtime.host.request('acceptedFiles', null))[0].text).toContain('moved');
+    expect(await send()).toMatchObject({ reason: 'continuing' });
+  });
+
+  it.each([
+    ['a template', { forbids: 'late' }],
+    ['the checker', { refuses: 'late' }],
+  ])('is denied if %s refuses it with an object that has changed meanwhile', async (_, rule) => {
+    await open({ readers: READERS });
+    const send = () => tryCreate('shared', { line: 'new', spin: true, ...rule });
+    expect(await send()).toMatchObject({ reason: 'continuing' });
+    await world.store(site('r0', { line: 'late' }));
+    expect(await untilJudged(send)).toMatchObject({ code: 422, reason: 'refused' });
+    expect(world.runtime.admission.ledger.size).toBe(0);
+  });
+
+  it('passes if the object that it would break has been changed meanwhile', async () => {
+    await open({ readers: READERS });
+    const send = () => tryCreate('shared', { line: 'new', spin: true, forbids: 'r0' });
+    expect(await send()).toMatchObject({ reason: 'continuing' });
+    await world.store(site('r0', { line: 'repaired' }));
+    expect(await untilJudged(send)).toMatchObject({ allowed: true });
+  });
+});
+
+describe('a check that takes longer than the deadline', () => {
+  it('goes on, and the retry checks only what has changed since', async () => {
+    const checker = await open();
+    const held = holdChecksOf(checker, 'tuned');
+    const send = (posting) => tryCreate('global', { line: 'tuned' }, posting);
+    expect([await send(), await send()]).toMatchObject([{ reason: 'continuing' }, { reason: 'continuing' }]);
+    await world.store(site('r1', { line: 'moved' }));
+    held.end();
+    expect(await send({ user: 'operator' })).toMatchObject({ reason: 'passed' });
+    const checks = reviewChecks(checker);
+    expect(checks.map(({ plan }) => plan.scope)).toEqual(['text', 'change']);
+    expect(checker.texts[checker.seen.indexOf(checks[1])]).toContain('moved');
+  });
+
+  it('leaves the slot of ordinary reviews, and goes on in the slow one once its client has retried', async () => {
+    const checker = await open({ scope: 'full' });
+    const held = holdChecksOf(checker, 'costly');
+    const send = (posting) => tryCreate('web', { line: 'costly' }, posting);
+    expect([await send(), await send()]).toMatchObject([{ reason: 'checker-aborted' }, { reason: 'continuing' }]);
+    expect(await post(world, 'other', { line: 'other' }, { dryRun: true })).toMatchObject({ reason: 'passed' });
+    held.end();
+    expect(await send({ user: 'operator' })).toMatchObject({ reason: 'known' });
+    expect(reviewChecks(checker).map(({ isSlow }) => isSlow)).toEqual([undefined, true, undefined]);
+  });
+
+  it('is stopped, and its render released, when the user sends another version of the object', async () => {
+    const checker = await open();
+    holdChecksOf(checker, 'tuned');
+    const review = jest.spyOn(world.runtime.host, 'review');
+    expect(await tryCreate('global', { line: 'tuned' })).toMatchObject({ reason: 'continuing' });
+    expect(await tryCreate('global', { line: 'other' }, { user: 'operator' })).toMatchObject({ reason: 'passed' });
+    expect(reviewChecks(checker)[0].signal.aborted).toBe(true);
+    const { render } = (await review.mock.results[0].value).render;
+    await expect(world.runtime.host.request('files', { render })).rejects.toThrow('not kept any more');
+  });
+});
+
+it('one review of each user goes on, for at most four users', async () => {
+  await open({ readers: 20 * READERS });
+  const users = ['a', 'a', 'b', 'c', 'd', 'e'];
+  const spec = { line: 'new', spin: true };
+  await Promise.all(users.map((user) => tryCreate('shared', spec, { user, timeout: '6s' })));
+  const continued = world.records.filter(({ reason }) => reason === 'continuing').map(({ user }) => user);
+  expect([continued.length, new Set(continued).size, world.runtime.admission.queueLength]).toEqual([4, 4, 4]);
+});
