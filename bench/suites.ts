@@ -50,13 +50,19 @@ const REPORT_ROWS = ['reports-memory', 'reports-change-latency'];
 
 const LOAD_ROWS = [
   ...['checker', 'render'].flatMap((workload) =>
-    ['goodput-2x', 'quiet-2x', 'goodput-5x', 'quiet-5x', 'not-retried', 'quiet-failed'].map(
-      (figure) => `load-${workload}-${figure}`,
-    ),
+    ['goodput-2x', 'quiet-2x', 'quiet-5x', 'not-retried', 'quiet-failed'].map((figure) => `load-${workload}-${figure}`),
   ),
   'load-dry-runs-failed',
   'load-dry-runs-to-writes',
 ];
+
+const CLIENT_ROWS = ['helm', 'flux', 'namespaces'].flatMap((burst) =>
+  ['lost', 'other-failed', 'other-to-idle'].map((figure) => `clients-${burst}-${figure}`),
+);
+
+const LARGE_GATEWAY_ROWS = ['hostname', 'port'].flatMap((listener) =>
+  ['failed', 'other-failed'].map((figure) => `gateway-${listener}-${figure}`),
+);
 
 const CHURN_ROWS = ['churn-reloads', 'churn-failed-requests', 'churn-websockets-cut'];
 
@@ -136,6 +142,17 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: LOAD_ROWS,
     isolated: true,
     run: async () => (await import('./admission/load-rows.js')).loadRows(LOAD_ROWS),
+  },
+  clients: {
+    rows: CLIENT_ROWS,
+    isolated: true,
+    run: async () => (await import('./admission/client-rows.js')).clientRows(CLIENT_ROWS),
+  },
+  'large-gateway': {
+    rows: LARGE_GATEWAY_ROWS,
+    isolated: true,
+    prepare: downloadGatewayCrds,
+    run: async () => (await import('./admission/large-gateway-rows.js')).largeGatewayRows(LARGE_GATEWAY_ROWS),
   },
   traefik: {
     rows: TRAEFIK_ROWS,

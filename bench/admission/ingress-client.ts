@@ -20,13 +20,13 @@ export class IngressClient {
     private readonly headers: OutgoingHttpHeaders,
   ) {}
 
-  static async connect(kubeconfig: string): Promise<IngressClient> {
+  static async connect(kubeconfig: string, more: OutgoingHttpHeaders = {}): Promise<IngressClient> {
     const { cluster, user } = loadKubeconfig({ kubeconfig });
     const credentials = new CredentialSource({ cluster, user });
     const { tls, headers } = await credentials.get().finally(() => credentials.close());
     const sessions = Array.from({ length: CONNECTIONS }, () => connect(cluster.server, { ...tls }));
     await Promise.all(sessions.map((session) => once(session, 'connect')));
-    return new IngressClient(sessions, headers);
+    return new IngressClient(sessions, { ...headers, ...more });
   }
 
   /** One attempt. A retry would hide a review that was shed. */

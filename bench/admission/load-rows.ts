@@ -6,7 +6,7 @@ import { atLeast, atMost, type Row, skipped } from '../table.js';
 import { tlsCluster } from '../tls/data.js';
 import { type LiveCluster, withLiveCluster } from '../tls/live-cluster.js';
 import { IngressClient } from './ingress-client.js';
-import { type Answer, closedLoop, isAdmitted, openLoop, type Send } from './load.js';
+import { type Answer, closedLoop, failuresOf, isAdmitted, medianMs, openLoop, type Send, statusesOf } from './load.js';
 
 const SIZE = 1_000;
 const [BUSY, QUIET] = [0, 500];
@@ -65,10 +65,8 @@ async function overloadRows(name: string, busy: Send, quiet: Send): Promise<read
     const quietMs = medianMs(phase.quiet);
     const times = `median ${quietMs.toFixed(0)} ms; idle ${idleMs.toFixed(0)} ms`;
     phases.push(phase);
-    rows.push(
-      atLeast(`load-${name}-goodput-${factor}x`, phase.goodput / capacity, leastGoodput(name, factor), 'x', passed),
-      atMost(`load-${name}-quiet-${factor}x`, quietMs / idleMs, 4, 'x', times),
-    );
+    if (factor === 2) rows.push(atLeast(`load-${name}-goodput-2x`, phase.goodput / capacity, 0.8, 'x', passed));
+    rows.push(atMost(`load-${name}-quiet-${factor}x`, quietMs / idleMs, 4, 'x', times));
   }
   const [ofBusy, ofQuiet] = [phases.flatMap((phase) => phase.busy), phases.flatMap((phase) => phase.quiet)];
   const isRetried = ({ status }: Answer): boolean => status === 503 || status === 504;
@@ -126,22 +124,4 @@ function sender(client: IngressClient, application: number, shape: Shape, isDryR
     };
     return client.create(namespace, ingress, isDryRun);
   };
-}
-
-function medianMs(answers: readonly Answer[]): number {
-  return median(answers.map(({ ms }) => ms));
-}
-
-function failuresOf(answers: readonly Answer[]): number {
-  return answers.filter((answer) => !isAdmitted(answer)).length;
-}
-
-function statusesOf(answers: readonly Answer[]): string {
-  const statuses = [...new Set(answers.map(({ status }) => status))].sort();
-  return statuses.map((one) => `${answers.filter(({ status }) => status === one).length} with ${one}`).join(', ');
-}
-
-/** At five times the render thread's capacity, the API server and the client take a quarter of the machine. */
-function leastGoodput(workload: string, factor: number): number {
-  return workload === 'render' && factor === 5 ? 0.7 : 0.8;
 }

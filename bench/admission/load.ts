@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { median } from '../statistics.js';
 
 export interface Answer {
   /** 201 if the object was admitted. */
@@ -35,4 +36,17 @@ export async function closedLoop(send: Send, clients: number, seconds: number): 
   };
   await Promise.all(Array.from({ length: clients }, client));
   return answers;
+}
+
+export function medianMs(answers: readonly Answer[]): number {
+  return median(answers.map(({ ms }) => ms));
+}
+
+export function failuresOf(answers: readonly Answer[]): number {
+  return answers.filter((answer) => !isAdmitted(answer)).length;
+}
+
+export function statusesOf(answers: readonly Answer[]): string {
+  const statuses = [...new Set(answers.map(({ status }) => status))].sort();
+  return statuses.map((one) => `${answers.filter(({ status }) => status === one).length} with ${one}`).join(', ');
 }
