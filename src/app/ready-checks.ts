@@ -76,7 +76,7 @@ async function renderGraph(parts: ReadyParts): Promise<HealthResult> {
 }
 
 /** A journal gap makes a render cold again, and reviews cannot run meanwhile. */
-function isWarm({ host }: ReadyParts): boolean {
+export function isWarm({ host }: Pick<ReadyParts, 'host'>): boolean {
   return host.rooted && !host.rendersCold;
 }
 

@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import { Admission } from '../admission/admission.js';
 import type { ReviewRecord } from '../admission/review-record.js';
 import type { Checker, CheckLane, CheckOutcome } from '../check/checker.js';
+import { CheckerHealth } from '../check/checker-health.js';
 import { createHaproxyChecker, type HaproxyChecker } from '../check/haproxy-checker.js';
 import { createRemoteChecker } from '../check/remote-runner.js';
 import { type PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
@@ -83,6 +84,7 @@ export interface Runtime {
   /** Undefined in offline commands. */
   readonly audit: Audit | undefined;
   readonly checker: Checker;
+  readonly checkerHealth: Pick<CheckerHealth, 'isFailing'>;
   /** What was in quarantine before this runtime started. */
   readonly restored: readonly ObjectRef[];
   /** Undefined if the configuration fetches no URL. */
@@ -120,7 +122,8 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     },
   });
   const checker = options.checker ?? openChecker(options);
-  const observed = observedChecker(checker, options);
+  const checkerHealth = new CheckerHealth();
+  const observed = observedChecker(checker, checkerHealth, options);
   const verdicts = new VerdictCache();
   const policy: ScopePolicy = new ScopePolicy(host, checker, () => audit?.checkerChanged());
   const audit =
@@ -186,6 +189,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     admission,
     audit,
     checker,
+    checkerHealth,
     restored,
     inputs,
     isolatedAdmission: () => createAdmission(new VerdictCache()),
@@ -231,8 +235,7 @@ export function openChecker({
   return createHaproxyChecker({ settings, log: (message, fields) => log.warn(fields, message) });
 }
 
-function observedChecker(checker: Checker, { onCheck }: RuntimeOptions): Checker {
-  if (onCheck === undefined) return checker;
+function observedChecker(checker: Checker, health: CheckerHealth, { onCheck }: RuntimeOptions): Checker {
   return {
     get identity() {
       return checker.identity;
@@ -243,7 +246,8 @@ function observedChecker(checker: Checker, { onCheck }: RuntimeOptions): Checker
     probeVersion: async () => checker.probeVersion?.(),
     async check(request) {
       const outcome = await checker.check(request);
-      onCheck(request.lane, outcome, request.plan);
+      health.record(request, outcome);
+      onCheck?.(request.lane, outcome, request.plan);
       return outcome;
     },
   };

@@ -45,6 +45,7 @@ import { refreshGauges } from './refresh-gauges.js';
 import { openReplicaEvents } from './replica-events.js';
 import { ReviewReports } from './review-reports.js';
 import type { Runtime } from './runtime.js';
+import { StepAside } from './step-aside.js';
 
 export interface ServeOptions
   extends ClusterOptions, SiblingFlags, PublishFlags, LeaderFlags, ClientFlags, ConfigFlags, CertificateFlags {
@@ -239,6 +240,11 @@ async function openService(
     },
     onReview,
   });
+  const ready = [
+    ...iterations.checks,
+    ...readyChecks(() => partsOf(iterations.current, siblings)),
+    ...leaderTasks.checks,
+  ];
   const server = (opened.server = await startServer({
     ...{ host, port: options.port, health, tls },
     clients,
@@ -247,7 +253,7 @@ async function openService(
     },
     review: (call) => router.handle(call),
     live,
-    ready: [...iterations.checks, ...readyChecks(() => partsOf(iterations.current, siblings)), ...leaderTasks.checks],
+    ready,
     metrics,
     log,
     drainMs: DRAIN_MS,
@@ -261,6 +267,10 @@ async function openService(
   opened.watches.push({ close: () => clearInterval(levels) });
   opened.watches.push(watchMemory({ log }));
   opened.watches.push(watchClients(options, clients, server, log));
+  if (siblings !== undefined || options.leaderElect === true) {
+    const partsInUse = (): Runtime | undefined => iterations.current?.runtime;
+    opened.watches.push(new StepAside({ partsInUse, ready, siblings, drain: health.drain, log }));
+  }
   if (ownTls !== undefined) opened.watches.push(ownTls.follow(server));
   log.info(
     {

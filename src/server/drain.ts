@@ -11,6 +11,8 @@ export interface Drain {
   trackConnection(socket: Socket): void;
   /** Ends each connection that has no request in flight. A request that is just arriving on it is told to retry. */
   closeIdle(): void;
+  /** While it is off, each connection ends after its response. Turning it off also closes the idle ones. */
+  setKeepAlive(keepsAlive: boolean): void;
   /** Fails the readiness check, and adds `Connection: close` to every response whose headers are not sent yet. */
   start(): void;
   /** Resolves when no request is in flight, or after `ms`. */
@@ -31,24 +33,32 @@ export function createDrain(): Drain {
   const open = new Set<ServerResponse>();
   const waiting = new Set<() => void>();
   let draining = false;
+  let keepsAlive = true;
 
   const untrack = (res: ServerResponse): void => {
     open.delete(res);
     if (open.size === 0) for (const wake of [...waiting]) wake();
   };
+  const closeIdle = (): void => {
+    const busy = new Set([...open].map((res) => res.req.socket));
+    for (const socket of connections) if (socket.writable && !busy.has(socket)) socket.end(RETRY_RESPONSE);
+  };
   return {
     track(res) {
       open.add(res);
       res.once('close', () => untrack(res));
-      if (draining) closeAfter(res);
+      if (draining || !keepsAlive) closeAfter(res);
     },
     trackConnection(socket) {
       connections.add(socket);
       socket.once('close', () => connections.delete(socket));
     },
-    closeIdle() {
-      const busy = new Set([...open].map((res) => res.req.socket));
-      for (const socket of connections) if (socket.writable && !busy.has(socket)) socket.end(RETRY_RESPONSE);
+    closeIdle,
+    setKeepAlive(next) {
+      keepsAlive = next;
+      if (keepsAlive) return;
+      for (const res of open) closeAfter(res);
+      closeIdle();
     },
     start() {
       draining = true;

@@ -130,3 +130,35 @@ describe('draining (B19)', () => {
     await running.server.close();
   });
 });
+
+describe('a server that keeps no connections', () => {
+  it('answers the review in flight, and tells an idle connection to retry', async () => {
+    const { running, entered, release } = await startHeld();
+    const idle = openTls(running);
+    await once(idle, 'secureConnect');
+    const agent = new Agent({ keepAlive: true });
+    const answer = send(running, { body: '{}', agent });
+    await entered.opened;
+    running.health.drain.setKeepAlive(false);
+    expect(await readAll(idle)).toMatch(/^HTTP\/1\.1 503 [^]*Retry-After: 0\r\n/);
+    release.open();
+    expect(await answer).toMatchObject({ status: 200, headers: { connection: 'close' }, text: REPLY.body });
+    await running.server.close();
+  });
+
+  it('stays ready, answers on new connections, and can keep them again unless it shuts down', async () => {
+    const running = await startTestServer();
+    const { drain } = running.health;
+    const agent = new Agent({ keepAlive: true });
+    const review = () => send(running, { body: '{}', agent });
+    drain.setKeepAlive(false);
+    expect((await readiness(running)).status).toBe(200);
+    expect(await review()).toMatchObject({ status: 200, headers: { connection: 'close' } });
+    drain.setKeepAlive(true);
+    expect((await review()).headers.connection).toBe('keep-alive');
+    drain.start();
+    drain.setKeepAlive(true);
+    expect((await review()).headers.connection).toBe('close');
+    await running.server.close();
+  });
+});
