@@ -74,38 +74,3 @@ function describe(fault: TracedFault): string {
   const field = fault.field === undefined ? '' : `${fault.field}: `;
   return `${field}the checker refuses it: ${fault.text === '' ? '(its text is withheld)' : fault.text}`;
 }
-
-/**
- * Finds the fewest suspects without which the check passes, assuming that quarantining more never makes it fail. `suspects`
- * come newest first, and the oldest culprit is found first. `tryWithout` quarantines objects and returns whether the rest
- * passes. After `maxTries`, the remaining suspects are all returned, so that the rest passes in any case. Returns none if the
- * check fails even without all suspects.
- */
-export async function bisect(
-  suspects: readonly ObjectRef[],
-  maxTries: number,
-  tryWithout: (objects: readonly ObjectRef[]) => Promise<boolean>,
-): Promise<readonly ObjectRef[]> {
-  let tries = 0;
-  const passesWithout = (objects: readonly ObjectRef[]): Promise<boolean> => {
-    tries++;
-    return tryWithout(objects);
-  };
-  if (suspects.length === 0 || !(await passesWithout(suspects))) return [];
-  let culprits: readonly ObjectRef[] = [];
-  for (let rest = suspects; rest.length > 0; rest = rest.slice(0, -1)) {
-    // The check passes without the culprits and the first `high` of the rest, and fails with only the first `low` left out.
-    let low = 0;
-    let high = rest.length;
-    while (high - low > 1 && tries < maxTries) {
-      const middle = (low + high) >> 1;
-      if (await passesWithout([...culprits, ...rest.slice(0, middle)])) high = middle;
-      else low = middle;
-    }
-    rest = rest.slice(0, high);
-    if (high - low > 1 || tries >= maxTries) return [...culprits, ...rest];
-    culprits = [...culprits, ...rest.slice(-1)];
-    if (high > 1 && (await passesWithout(culprits))) return culprits;
-  }
-  return culprits;
-}

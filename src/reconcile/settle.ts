@@ -1,10 +1,11 @@
-import { type CheckOutcome, versionOf } from '../check/checker.js';
+import { versionOf } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import type { ReconcileReply } from '../render/protocol/messages.js';
 import type { BlamedObject, ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
 import { refKey } from '../render/protocol/keys.js';
-import { bisect, blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
+import { blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
 import { type Checked, type CheckOptions, checkRender } from './check-render.js';
+import { CulpritSearch, type Refusal, type SearchResult } from './culprit-search.js';
 
 export type Rendered = ReconcileReply & { readonly kind: 'rendered' };
 
@@ -26,7 +27,7 @@ export interface SettleOptions extends CheckOptions {
   readonly signal: AbortSignal;
 }
 
-/** After this many checks, a cycle reports its state and leaves the rest to the next one. */
+/** After this many refusals that name an object, a cycle reports its state and leaves the rest to the next one. */
 const MAX_CHECKS = 16;
 
 /**
@@ -69,8 +70,8 @@ async function settleByLine(first: Rendered, options: Attempt): Promise<Settled>
     const version = await versionOf(options.checker);
     const blamed = await blameByLine(host, rendered.render, outcome.findings, plan.scope, version);
     const isContent = await host.request('refuseContents', { render: rendered.render, blamed });
-    if (!isContent && blamed.length === 0) return settleByBisection(outcome, MAX_CHECKS - checks - 1, options);
-    const objects = isContent ? [] : [...blamed, ...(await toDefer(blamed, checks + 1, options))];
+    if (!isContent && blamed.length === 0) return settleBySearch(rendered, outcome.findings[0]?.text ?? '', options);
+    const objects = isContent ? [] : [...blamed, ...deferred(await toDefer(blamed, checks + 1, options))];
     const next = await renderWithout(objects, options);
     if (next.kind === 'failed') return next;
     rendered = next;
@@ -81,7 +82,7 @@ async function settleByLine(first: Rendered, options: Attempt): Promise<Settled>
 }
 
 /** Without an accepted root, deferring would take objects out of service that HAProxy still serves. */
-async function toDefer(blamed: readonly BlamedObject[], refusals: number, options: Attempt): Promise<BlamedObject[]> {
+async function toDefer(blamed: readonly ObjectRef[], refusals: number, options: Attempt): Promise<ObjectRef[]> {
   const { host, recovery } = options;
   if (refusals < DEFER_AFTER.both || !host.rooted || recovery !== undefined) return [];
   const isRelated = (ref: ObjectRef, other: ObjectRef): boolean => {
@@ -89,8 +90,8 @@ async function toDefer(blamed: readonly BlamedObject[], refusals: number, option
     return refusals < DEFER_AFTER.either ? matches.every(Boolean) : matches.some(Boolean);
   };
   const keys = new Set(blamed.map(refKey));
-  const changed = await host.request('deferrable', null);
-  return deferred(changed.filter((ref) => !keys.has(refKey(ref)) && blamed.some((other) => isRelated(ref, other))));
+  const changed = await host.request('deferrable', { refusedIn: blamed.map(({ namespace }) => namespace) });
+  return changed.filter((ref) => !keys.has(refKey(ref)) && blamed.some((other) => isRelated(ref, other)));
 }
 
 async function check(rendered: Rendered, options: Attempt): Promise<Checked> {
@@ -111,38 +112,56 @@ async function renderWithout(
   return { kind: 'failed', message: reply.message, again: reply.again };
 }
 
+/** Ends a search, because a check or a render has shown nothing about who is at fault. */
+class Inconclusive extends Error {
+  constructor(readonly settled: Settled) {
+    super('the search is inconclusive');
+  }
+}
+
 /** For a refusal that the source map cannot trace to an object. */
-async function settleByBisection(
-  { findings }: CheckOutcome & { kind: 'refused' },
-  triesLeft: number,
-  options: Attempt,
-): Promise<Settled> {
-  const { host, signal } = options;
-  const cause = findings[0]?.text ?? '';
+async function settleBySearch(refused: Rendered, cause: string, options: Attempt): Promise<Settled> {
+  const { host } = options;
   const unverified = options.recovery === undefined ? null : await host.request('auditSuspects', null);
-  const suspects = unverified ?? (await host.request('suspects', null));
-  // Stop bisecting if the checker is unavailable or a render has to be repeated: neither shows who is at fault.
-  const inconclusive: Settled[] = [];
-  const culprits = await bisect(suspects, Math.max(1, triesLeft - 3), async (refs) => {
-    if (inconclusive.length > 0) return false;
-    const tried = await renderWithout(blameUnplaced(refs, findings), options);
-    const outcome = tried.kind === 'rendered' ? (await check(tried, options)).outcome : tried;
-    await host.request('unquarantine', { objects: refs });
-    if (outcome.kind === 'unavailable' || (outcome.kind === 'failed' && outcome.again !== undefined))
-      inconclusive.push(outcome);
-    return outcome.kind === 'passed';
+  const newestFirst = unverified ?? (await host.request('suspects', null));
+  const search = new CulpritSearch({
+    suspects: await host.request('orderSuspects', { objects: newestFirst.toReversed() }),
+    checkWithout: (objects) => checkWithout(objects, refused, options),
+    toDefer: (objects) => toDefer(objects, objects.length, options),
   });
-  // A cancelled check proves nothing. The next cycle bisects again.
-  if (signal.aborted) return { kind: 'cancelled' };
-  if (inconclusive[0] !== undefined) return inconclusive[0];
-  if (culprits.length === 0)
-    return {
-      kind: 'refused',
-      message: `the checker refuses the configuration, and the error cannot be traced to an object: ${cause}`,
-    };
-  // Bisection may have run out of checks before it could tell them apart.
-  const blamed = blameUnplaced(culprits, findings).map((one) => ({ ...one, isDeferred: culprits.length > 1 }));
-  const clean = await renderWithout(blamed, options);
+  try {
+    const result = await search.run();
+    if (result !== undefined) return await settleWithout(result, cause, options);
+  } catch (error) {
+    if (error instanceof Inconclusive) return error.settled;
+    throw error;
+  }
+  const message = `the checker refuses the configuration, and the error cannot be traced to an object: ${cause}`;
+  return { kind: 'refused', message };
+}
+
+/** Checks the refused render without these objects, and leaves the quarantine as it was. Throws Inconclusive. */
+async function checkWithout(objects: readonly ObjectRef[], refused: Rendered, options: Attempt): Promise<Refusal> {
+  const { host, signal } = options;
+  const tried = await renderWithout(blameUnplaced(objects, []), options);
+  const outcome = tried.kind === 'rendered' ? (await check(tried, options)).outcome : tried;
+  // The templates of further objects may have failed for lack of these.
+  const { quarantined } = tried.kind === 'rendered' ? tried : await host.request('status', null);
+  const earlier = new Set(refused.quarantined.map(refKey));
+  await host.request('unquarantine', { objects: quarantined.filter((entry) => !earlier.has(refKey(entry))) });
+  if (signal.aborted) throw new Inconclusive({ kind: 'cancelled' });
+  if (outcome.kind === 'passed') return undefined;
+  if (outcome.kind === 'refused') return outcome.findings;
+  if (outcome.kind === 'unavailable' || outcome.again !== undefined) throw new Inconclusive(outcome);
+  return [{ severity: 'alert', mentions: [], text: 'it cannot be rendered' }];
+}
+
+async function settleWithout({ culprits, undecided }: SearchResult, cause: string, options: Attempt): Promise<Settled> {
+  // A quarantine records what its object read in the newest render, so that render must have all culprits.
+  const whole = await renderWithout([], options);
+  if (whole.kind === 'failed') return whole;
+  const blamed = culprits.flatMap(({ object, findings }) => blameUnplaced([object], findings));
+  const clean = await renderWithout([...blamed, ...deferred(undecided)], options);
   if (clean.kind === 'failed') return clean;
   const checked = await check(clean, options);
   const { outcome } = checked;

@@ -299,8 +299,10 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
     { readonly render: number; readonly object: ObjectRef; readonly faults: readonly TracedFault[] },
     LatentFaults,
   ];
-  /** The suspects whose check can be left to a retry. */
-  deferrable: [null, readonly ObjectRef[]];
+  /** The suspects whose check can be left to a retry, after refusals in these namespaces. */
+  deferrable: [{ readonly refusedIn: readonly string[] }, readonly ObjectRef[]];
+  /** Sorts suspects so that each follows those that it reads. */
+  orderSuspects: [{ readonly objects: readonly ObjectRef[] }, readonly ObjectRef[]];
   /** Loads the quarantine of an earlier process or thread. */
   restore: [StoredQuarantine, null];
   /** Adds an admitted change to the ledger. Later reviews see it until `forget`. */

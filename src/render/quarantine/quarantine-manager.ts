@@ -186,6 +186,16 @@ export class QuarantineManager {
     for (const change of changes) this.reconsider(change);
     const inputs = new Set([...inputsOfChanges(changes, this.stores, this.plan), ...contents]);
     for (const reader of this.quarantine.readersOf(inputs)) this.reconsider(reader);
+    this.#retryNeighbors(changes);
+  }
+
+  /** A change can end a conflict, or add what an object lacked. One of another kind or namespace rarely does. */
+  #retryNeighbors(changes: readonly StoreChange[]): void {
+    const placeOf = ({ alias, namespace }: ObjectRef): string => `${alias} ${namespace}`;
+    const changed = new Set(changes.filter((change) => !this.quarantine.has(change)).map(placeOf));
+    for (const entry of this.quarantine.entries()) {
+      if (changed.has(placeOf(entry)) && this.quarantine.dependsOnOthers(entry)) this.reconsider(entry);
+    }
   }
 
   put(ref: ObjectRef, faults: readonly string[], reason: string, reads: readonly string[], verdict?: Verdict): void {

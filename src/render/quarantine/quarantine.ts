@@ -61,6 +61,8 @@ export class Quarantine {
   #uncommitted = new Map<string, ObjectRef>();
   /** Every entry since the last acceptance, including the lifted ones. */
   #recent = new Map<string, Entry>();
+  /** The objects that needed a check to leave quarantine at the last acceptance. */
+  #heldAtAcceptance: readonly ObjectRef[] = [];
   /** For each fallback that the templates made, the last accepted revision, which no root has any more. */
   readonly #originals = new WeakMap<StoredObject, StoredObject | undefined>();
   readonly retries = new RetryQueue();
@@ -97,6 +99,12 @@ export class Quarantine {
   /** Whether the templates made what is rendered in place of the object. */
   isSubstituted(ref: ObjectRef): boolean {
     return this.#entries.get(refKey(ref))?.served?.effect !== undefined;
+  }
+
+  /** Whether quarantining this stored revision would leave in place what is served now. */
+  wouldKeep(ref: ObjectRef, current: StoredObject, served: StoredObject | undefined): boolean {
+    const [fallback] = this.listFallbacks(ref, current, this.originalOf(served));
+    return served !== undefined && sameContent(fallback?.object, served);
   }
 
   /** The accepted revision behind an object of a root. */
@@ -178,8 +186,17 @@ export class Quarantine {
     this.#recent.delete(refKey(ref));
   }
 
-  /** A render was accepted. */
+  /** Whether the checker's verdict may depend on what other objects write, which the object need not read. */
+  dependsOnOthers(ref: ObjectRef): boolean {
+    return this.verdictOf(ref)?.evidence.length === 0;
+  }
+
+  /** A render was accepted. An object that has left quarantine with it may be what another one lacked. */
   accepted(): void {
+    if (this.#heldAtAcceptance.some((ref) => !this.has(ref))) {
+      for (const ref of this.#heldAtAcceptance) if (this.dependsOnOthers(ref)) this.retries.stage(ref);
+    }
+    this.#heldAtAcceptance = [...this.#entries.values()].filter(({ verdict }) => verdict !== undefined).map(refOf);
     this.#recent = new Map(this.#entries);
     this.retries.promote();
   }

@@ -1,8 +1,12 @@
+import { nodeByKey } from '../../graph/generation.js';
 import { sameContent } from '../../store/object-store.js';
-import { inputsOfChange, rawAlias, refKey } from '../protocol/keys.js';
+import { inputsOfChange, rawAlias, refKey, selectKey } from '../protocol/keys.js';
 import { type ObjectRef, refOf } from '../protocol/objects.js';
 import { storedIn } from '../session/render-state.js';
+import type { InstanceResult } from '../stages/instance-result.js';
+import { committedReads, instancesOfObject } from '../worker/object-instances.js';
 import type { Renderer } from '../worker/renderer.js';
+import { type Dependent, inDependencyOrder } from './dependency-order.js';
 
 /** Objects that changed or left quarantine since the accepted root, newest first. Without a root, all objects. */
 export function suspects({ stores, quarantine, acceptedCursors }: Renderer): readonly ObjectRef[] {
@@ -14,22 +18,48 @@ export function suspects({ stores, quarantine, acceptedCursors }: Renderer): rea
   return [...new Map(refs.map((ref) => [refKey(ref), refOf(ref)])).values()].filter((ref) => !quarantine.has(ref));
 }
 
-/** Objects that were created or updated since the accepted root. Deferring any other would remove it. */
-export function deferrable(renderer: Renderer): readonly ObjectRef[] {
-  const { accepted, stores } = renderer;
+/**
+ * Objects that were created or updated since the accepted root. Deferring any other would remove it. An update whose accepted
+ * revision must not stay, such as one of access rules, is deferred only in a namespace that has a refused object.
+ */
+export function deferrable(renderer: Renderer, refusedIn: readonly string[]): readonly ObjectRef[] {
+  const { accepted, stores, quarantine } = renderer;
   if (accepted === undefined) return [];
   return suspects(renderer).filter((ref) => {
     const stored = stores.find(ref.alias, ref.namespace, ref.name);
-    return stored !== undefined && !sameContent(stored, storedIn(accepted, ref));
+    const served = storedIn(accepted, ref);
+    if (stored === undefined || sameContent(stored, served)) return false;
+    if (served === undefined || refusedIn.includes(ref.namespace)) return true;
+    return quarantine.wouldKeep(ref, stored, stores.whole(ref, served));
   });
 }
 
+/** A bad route writes nothing without its Gateway. If the route were cleared first, the Gateway would take the blame. */
+export function orderSuspects(renderer: Renderer, objects: readonly ObjectRef[]): readonly ObjectRef[] {
+  const { newestGraph: graph, context } = renderer;
+  if (graph === undefined) return objects;
+  const dependents = objects.map((ref): Dependent => {
+    const instances = instancesOfObject(context.plan, ref);
+    const published = instances.flatMap(({ key, group }) => {
+      const result = nodeByKey(graph, key)?.value as InstanceResult | undefined;
+      return (result?.publications ?? []).map((publication) => selectKey(group, publication.cell, publication.key));
+    });
+    const reads = instances.flatMap(({ key }) => committedReads(graph, key));
+    return { ref, provides: [...inputsOf(renderer, ref), ...published], reads };
+  });
+  return inDependencyOrder(dependents);
+}
+
 /** Quarantined objects that have read the stored revision of this one. */
-export function quarantinedReaders({ quarantine, stores }: Renderer, ref: ObjectRef): readonly ObjectRef[] {
+export function quarantinedReaders(renderer: Renderer, ref: ObjectRef): readonly ObjectRef[] {
+  return renderer.quarantine.readersOf(new Set(inputsOf(renderer, ref))).map(refOf);
+}
+
+/** The inputs through which templates can read the stored revision. */
+function inputsOf({ stores }: Renderer, ref: ObjectRef): readonly string[] {
   const before = stores.find(ref.alias, ref.namespace, ref.name);
   const { paths } = stores.store(ref.alias).snapshot();
-  const inputs = [ref.alias, rawAlias(ref.alias)].flatMap((alias) =>
+  return [ref.alias, rawAlias(ref.alias)].flatMap((alias) =>
     inputsOfChange({ ...ref, alias, before, after: before }, paths),
   );
-  return quarantine.readersOf(new Set(inputs)).map(refOf);
 }

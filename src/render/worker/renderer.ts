@@ -298,6 +298,11 @@ export class Renderer {
     return isRead;
   }
 
+  /** The graph of the newest render, even if that was refused. */
+  get newestGraph(): RenderState['generation'] | undefined {
+    return this.#newest?.state.generation;
+  }
+
   quarantineBlamed(objects: ThreadApi['quarantine'][0]['objects']): void {
     this.#quarantines.putBlamed(objects);
   }

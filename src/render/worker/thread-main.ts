@@ -16,7 +16,7 @@ import { inspectionHandlers } from './inspection-handlers.js';
 import { Renderer } from './renderer.js';
 import { reportHandlers } from './report-handlers.js';
 import { type Handlers, RequestLoop } from './request-loop.js';
-import { deferrable, quarantinedReaders, suspects } from '../quarantine/suspects.js';
+import { deferrable, orderSuspects, quarantinedReaders, suspects } from '../quarantine/suspects.js';
 import { latentFaults } from '../review/latent-faults.js';
 import { Reviewer } from '../review/reviewer.js';
 import type { ThreadData } from '../protocol/thread-data.js';
@@ -56,7 +56,8 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     unquarantine: ({ objects }) => nothing(renderer.unquarantine(objects)),
     quarantinedReaders: ({ object }) => quarantinedReaders(renderer, object),
     suspects: () => suspects(renderer),
-    deferrable: () => deferrable(renderer),
+    deferrable: ({ refusedIn }) => deferrable(renderer, refusedIn),
+    orderSuspects: ({ objects }) => orderSuspects(renderer, objects),
     latentFaults: ({ render, object, faults }) => latentFaults(reviewer.sessionOf(render), object, faults),
     restore: (stored) => nothing(renderer.restore(stored)),
     remember: (body) => nothing(reviewer.remember(body)),
