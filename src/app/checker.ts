@@ -25,7 +25,7 @@ export interface CheckerOptions {
 export async function checker(options: CheckerOptions): Promise<void> {
   const log = pino({ level: options.logLevel, base: null });
   const settings = checkSettings(options.config, log);
-  const runner = new LocalRunner({ settings, log: (message, fields) => log.warn(fields, message) });
+  const runner = new LocalRunner({ settings, startsAhead: true, log: (message, fields) => log.warn(fields, message) });
   const server = await startCheckerServer({ socket: options.socket, runner, settings, log });
   const [version = 'unknown', network] = await Promise.all([runner.probeVersion(), networkState()]);
   log.info({ socket: options.socket, version, network }, 'listening');

@@ -121,7 +121,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
       options.onThreadLost?.(reason, instance);
     },
   });
-  const checker = options.checker ?? openChecker(options);
+  const checker = options.checker ?? openChecker({ ...options, startsAhead: options.output !== undefined });
   const checkerHealth = new CheckerHealth();
   const observed = observedChecker(checker, checkerHealth, options);
   const verdicts = new VerdictCache();
@@ -230,9 +230,10 @@ export function openChecker({
   config: { check: settings },
   checkerSocket: socket,
   log,
-}: Pick<RuntimeOptions, 'config' | 'checkerSocket' | 'log'>): Checker {
+  startsAhead = false,
+}: Pick<RuntimeOptions, 'config' | 'checkerSocket' | 'log'> & { readonly startsAhead?: boolean }): Checker {
   if (socket !== undefined) return createRemoteChecker({ settings, socket, log });
-  return createHaproxyChecker({ settings, log: (message, fields) => log.warn(fields, message) });
+  return createHaproxyChecker({ settings, startsAhead, log: (message, fields) => log.warn(fields, message) });
 }
 
 function observedChecker(checker: Checker, health: CheckerHealth, { onCheck }: RuntimeOptions): Checker {

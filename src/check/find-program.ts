@@ -1,4 +1,4 @@
-import { accessSync, constants, statSync, type Stats } from 'node:fs';
+import { accessSync, closeSync, constants, openSync, readSync, statSync, type Stats } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { haproxyCache } from './haproxy-location.js';
 
@@ -32,6 +32,18 @@ function searchPath(path: string | undefined): readonly string[] {
 export function stampOf(path: string): string | undefined {
   const file = seen(path);
   return file === undefined ? undefined : `${file.size} bytes of ${file.mtimeMs}`;
+}
+
+/** Whether it is an ELF file, and so no script. Throws if it cannot be read. */
+export function isBinary(path: string): boolean {
+  const head = Buffer.alloc(4);
+  const descriptor = openSync(path, 'r');
+  try {
+    readSync(descriptor, head);
+    return head.toString('latin1') === '\x7fELF';
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 function isFile(path: string): boolean {

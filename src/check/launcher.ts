@@ -11,7 +11,7 @@ export interface Launch {
   readonly memoryMiB: number;
 }
 
-const SHELL = '/bin/sh';
+export const SHELL = '/bin/sh';
 
 /** First word of the shell's own messages, which tells them from the checker's. */
 export const SHELL_NAME = 'rendergate-limits';
@@ -20,6 +20,8 @@ export const SHELL_NAME = 'rendergate-limits';
 export const NO_DIRECTORY = 125;
 
 /**
+ * Starts the checks that no waiting HAProxy can take.
+ *
  * Keeps a shell waiting, which then becomes the next checker. A fork of this process blocks it for longer the larger it
  * is, so the fork for one check is made while the check before it runs. No two checks share a process, a group or a pipe.
  */
@@ -68,23 +70,28 @@ export class Launcher {
   }
 }
 
-function isAlive(
+export function isAlive(
   shell: ChildProcessWithoutNullStreams | undefined,
 ): shell is ChildProcessWithoutNullStreams & { pid: number } {
   return shell?.pid !== undefined && shell.exitCode === null && shell.signalCode === null;
 }
 
-function handlesOf(shell: ChildProcessWithoutNullStreams): readonly Pick<Socket, 'ref' | 'unref'>[] {
+export function handlesOf(shell: ChildProcessWithoutNullStreams): readonly Pick<Socket, 'ref' | 'unref'>[] {
   return [shell, shell.stdin, shell.stdout, shell.stderr] as Socket[];
 }
 
 /**
  * Sets the limits that Node cannot set; `haproxy -m` has no effect under `-c`. Data size, in KiB, counts what is really
  * written to, unlike the address space. Core dumps could hold keys. PWD and the like are the shell's additions.
+ * The `preparations` run in the directory, and the program starts only if they succeed.
  */
-function scriptOf({ program, args, directory, memoryMiB }: Launch): string {
+export function scriptOf(
+  { program, args, directory, memoryMiB }: Launch,
+  preparations: readonly string[] = [],
+): string {
   const steps = [
     `cd ${quoted(directory)} || exit ${NO_DIRECTORY}`,
+    ...preparations.map((command) => `${command} || exit`),
     'ulimit -c 0',
     `ulimit -d ${Math.ceil(memoryMiB * 1024)}`,
     'unset PWD OLDPWD SHLVL',

@@ -1,7 +1,8 @@
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
-import { type CheckSettings, MAIN_FILE } from '../config/render-config.js';
+import { isDeepStrictEqual } from 'node:util';
+import { type CheckSettings, MAIN_FILE, USUAL_COMMAND } from '../config/render-config.js';
 import type { CheckPool } from './check-pools.js';
 import type { CheckEnd, CheckRunner } from './check-runner.js';
 import { findProgram, stampOf, type FoundProgram } from './find-program.js';
@@ -17,11 +18,14 @@ import {
   writeFiles,
 } from './private-directory.js';
 import { errorCode, isCrash, killGroup, type ProgramRun, runProgram, type RunEnd } from './run-program.js';
+import { Standby } from './standby.js';
 
 export interface LocalRunnerOptions {
   readonly settings: CheckSettings;
   /** Where the private directories are made; the system's temporary folder by default. */
   readonly workDirectory?: string;
+  /** Keeps an HAProxy waiting for the next check. That saves time but no CPU, so it is for servers. */
+  readonly startsAhead?: boolean;
   /** Called when a cleanup fails, with a constant message and its fields. */
   readonly log?: (message: string, fields: object) => void;
 }
@@ -31,6 +35,9 @@ const NOBODY: RunAs = { uid: 65534, gid: 65534 };
 
 /** `haproxy -v` takes a few milliseconds. */
 const VERSION_TIMEOUT_MS = 2_000;
+
+/** A check of more files gains little from a waiting HAProxy, and needs `removeFiles`. */
+const MAX_STANDBY_FILES = 200;
 
 /** The version probe of one build of the program. */
 interface VersionProbe {
@@ -58,6 +65,7 @@ export class LocalRunner implements CheckRunner {
   private readonly program: FoundProgram;
   private readonly runAs = process.getuid?.() === 0 ? NOBODY : undefined;
   private readonly launcher = new Launcher(this.runAs);
+  private readonly standby: Standby | undefined;
   private readonly closing = new AbortController();
   private readonly groups = new Set<number>();
   private readonly directories = new Set<string>();
@@ -70,6 +78,7 @@ export class LocalRunner implements CheckRunner {
     this.workDirectory = options.workDirectory ?? tmpdir();
     this.log = options.log ?? (() => undefined);
     this.program = findProgram(options.settings.command[0] ?? '', process.env['PATH']);
+    this.standby = options.startsAhead === true ? this.openStandby() : undefined;
     process.on('exit', this.onExit);
     this.swept = removeAbandoned(this.workDirectory, hasStarted);
     hasStarted = true;
@@ -120,7 +129,7 @@ export class LocalRunner implements CheckRunner {
   async close(): Promise<void> {
     this.closing.abort();
     this.launcher.close();
-    await Promise.allSettled([this.swept, this.probe?.answer]);
+    await Promise.allSettled([this.swept, this.probe?.answer, this.standby?.close()]);
     process.off('exit', this.onExit);
   }
 
@@ -140,26 +149,62 @@ export class LocalRunner implements CheckRunner {
 
   private async runInPlace(files: readonly FileToWrite[], program: string, control: RunControl): Promise<RunEnd> {
     await this.swept;
-    const directory = await makePrivateDirectory(this.workDirectory, this.runAs);
-    this.directories.add(directory);
+    const isQuick = !control.isBackground && files.length <= MAX_STANDBY_FILES;
+    const waiting = isQuick ? await this.standby?.take(control.memoryMiB) : undefined;
+    const directory = waiting?.directory ?? (await this.makeDirectory());
     try {
       await writeFiles(directory, files, this.runAs, control.isBackground);
-      const end = await this.start(program, directory, control);
-      await removeFiles(directory, files, control.isBackground);
+      const running = this.start(program, directory, control, waiting);
+      this.standby?.prepare();
+      const end = await running;
+      if (waiting === undefined) await removeFiles(directory, files, control.isBackground);
       return end;
     } finally {
-      if (await removeDirectory(directory)) this.directories.delete(directory);
-      else this.log('the directory of a check could not be removed', { directory });
+      if (waiting === undefined) await this.removeDirectory(directory);
+      this.standby?.afterCheck(waiting);
     }
   }
 
-  private start(program: string, directory: string, { memoryMiB, ...control }: RunControl): Promise<RunEnd> {
+  private async makeDirectory(): Promise<string> {
+    const directory = await makePrivateDirectory(this.workDirectory, this.runAs);
+    this.directories.add(directory);
+    return directory;
+  }
+
+  private async removeDirectory(directory: string): Promise<void> {
+    if (await removeDirectory(directory)) this.directories.delete(directory);
+    else this.log('the directory of a check could not be removed', { directory });
+  }
+
+  /** Only for the usual command, since it is unknown when another one reads its files. */
+  private openStandby(): Standby | undefined {
+    const { command, memoryMiB } = this.settings;
+    if (this.program.kind === 'missing') return undefined;
+    const program = this.program.path;
+    if (!isHaproxy(program) || !isDeepStrictEqual(command.slice(1), USUAL_COMMAND.slice(1))) return undefined;
+    return new Standby({
+      program,
+      memoryMiB,
+      runAs: this.runAs,
+      argumentsFor: (directory) => this.argumentsFor(program, directory, memoryMiB),
+      makeDirectory: () => this.makeDirectory(),
+      removeDirectory: (directory) => this.removeDirectory(directory),
+    });
+  }
+
+  private start(
+    program: string,
+    directory: string,
+    { memoryMiB, ...control }: RunControl,
+    waiting: ProgramRun['waiting'],
+  ): Promise<RunEnd> {
     return runProgram({
       program,
       args: this.argumentsFor(program, directory, memoryMiB),
       directory,
       runAs: this.runAs,
       limits: { memoryMiB, launcher: this.launcher },
+      waiting,
       ...control,
       groups: this.groups,
     });
@@ -188,7 +233,7 @@ export class LocalRunner implements CheckRunner {
   /** Runs at exit, so it is synchronous. It must leave no process and no key behind. */
   private readonly onExit = (): void => {
     for (const group of this.groups) killGroup(group);
-    for (const directory of this.directories) rmSync(directory, { recursive: true, force: true });
+    for (const directory of this.directories) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   };
 }
 

@@ -16,6 +16,8 @@ export interface ProgramRun {
   readonly timeoutMs: number;
   /** Without them, only time is limited. The launcher has the same user. */
   readonly limits?: { readonly memoryMiB: number; readonly launcher: Launcher };
+  /** A process that was started ahead for this run. If it is lost, the program is started as usual. */
+  readonly waiting?: { release(): Child | undefined } | undefined;
   readonly signal: AbortSignal;
   /** Runs at low CPU priority. */
   readonly isBackground?: boolean;
@@ -60,7 +62,7 @@ const NICE = ['/usr/bin/nice', '/bin/nice'].find((path) => existsSync(path));
 export function runProgram(run: ProgramRun): Promise<RunEnd> {
   if (run.signal.aborted) return Promise.resolve({ kind: 'aborted' });
   try {
-    return supervise(run, start(run));
+    return supervise(run, run.waiting?.release() ?? start(run));
   } catch (error) {
     return Promise.resolve(startFailure(run, error));
   }
@@ -156,8 +158,9 @@ function onStop(run: ProgramRun, pid: number | undefined, kill: (end: RunEnd) =>
   };
   const abort = (): void => stopWith({ kind: 'aborted' });
   const started = performance.now();
+  const earlierWaitMs = cpuWaitMs(pid);
   const onTimer = (): void => {
-    const leftMs = run.timeoutMs - (performance.now() - started - cpuWaitMs(pid));
+    const leftMs = run.timeoutMs - (performance.now() - started - (cpuWaitMs(pid) - earlierWaitMs));
     // The last timer lets an exit arrive that happened while this process was paused.
     timer = leftMs > 0 ? setTimeout(onTimer, leftMs) : setTimeout(() => stopWith({ kind: 'timeout' }), EXIT_GRACE_MS);
   };
