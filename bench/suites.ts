@@ -64,6 +64,8 @@ const LARGE_GATEWAY_ROWS = ['hostname', 'port'].flatMap((listener) =>
   ['failed', 'other-failed'].map((figure) => `gateway-${listener}-${figure}`),
 );
 
+const PAUSE_ROWS = ['review-after-pause', 'review-after-pause-socket'];
+
 const CHURN_ROWS = ['churn-reloads', 'churn-failed-requests', 'churn-websockets-cut'];
 
 const ROUTES_LIVE_ROWS = [
@@ -163,6 +165,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: LATEST_RELEASE_ROWS,
     isolated: true,
     run: async () => (await import('./creation/release-rows.js')).latestReleaseRows(LATEST_RELEASE_ROWS),
+  },
+  pause: {
+    rows: PAUSE_ROWS,
+    isolated: true,
+    run: async () => (await import('./admission/pause-rows.js')).pauseRows(PAUSE_ROWS),
   },
   reload: {
     rows: ['endpoint-during-reload'],

@@ -36,9 +36,9 @@ export async function serve(options: Omit<ServeOptions, 'output'>): Promise<Serv
 }
 
 /** Runs `rendergate checker` until this process exits, and returns its socket. */
-export async function startChecker(): Promise<string> {
+export async function startChecker(cli: string = CLI): Promise<string> {
   const socket = join(temporaryDirectory().path, 'checker.sock');
-  const child = spawn(process.execPath, [CLI, 'checker', '--socket', socket], { stdio: ['ignore', 'ignore', 2] });
+  const child = spawn(process.execPath, [cli, 'checker', '--socket', socket], { stdio: ['ignore', 'ignore', 2] });
   process.prependOnceListener('exit', () => child.kill('SIGKILL'));
   await until(() => existsSync(socket), 30_000, "the checker's socket");
   return socket;
