@@ -4,9 +4,7 @@ import type { RenderHost } from '../render/host/render-host.js';
 import type { TracedFault } from '../render/protocol/messages.js';
 import { refKey } from '../render/protocol/keys.js';
 import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
-
-/** Stored among the faults of an object that passed a scoped check and failed a full one. */
-export const FOUND_BY_AUDIT = 'audit';
+import { FOUND_BY_AUDIT } from '../render/protocol/render-fault.js';
 
 /**
  * The objects that wrote the lines which the checker refused (docs/internals/architecture.md#reconcile).

@@ -4,9 +4,10 @@ import { versionOf } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import { refKey } from '../render/protocol/keys.js';
 import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
+import { FOUND_BY_AUDIT } from '../render/protocol/render-fault.js';
 import type { RetryReply } from '../render/protocol/retries.js';
 import { messageOf } from '../util/system-error.js';
-import { blameByLine, blameUnplaced, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
+import { blameByLine, blameUnplaced, foundByAudit } from './blame.js';
 import { type CheckOptions, checkRender } from './check-render.js';
 import { RetryTimer } from './retry-timer.js';
 

@@ -2,8 +2,9 @@ import { versionOf } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import type { ReconcileReply } from '../render/protocol/messages.js';
 import type { BlamedObject, ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
+import { FOUND_BY_AUDIT } from '../render/protocol/render-fault.js';
 import { refKey } from '../render/protocol/keys.js';
-import { blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
+import { blameByLine, blameUnplaced, deferred, foundByAudit } from './blame.js';
 import { type Checked, type CheckOptions, checkRender } from './check-render.js';
 import { CulpritSearch, type Refusal, type SearchResult } from './culprit-search.js';
 

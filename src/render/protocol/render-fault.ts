@@ -27,3 +27,6 @@ export const TIMEOUT_FAULT = 'timeout ';
 export function timeoutFault(component: string): string {
   return TIMEOUT_FAULT + component;
 }
+
+/** Stored among the faults of an object that passed a scoped check and failed a full one. */
+export const FOUND_BY_AUDIT = 'audit';

@@ -9,7 +9,7 @@ import {
   refOf,
   type Verdict,
 } from '../protocol/objects.js';
-import { TIMEOUT_FAULT } from '../protocol/render-fault.js';
+import { FOUND_BY_AUDIT, TIMEOUT_FAULT } from '../protocol/render-fault.js';
 import type { RenderState } from '../session/render-state.js';
 import { type Fallback, lastAccepted, type ListFallbacks } from './fallbacks.js';
 import { RetryQueue } from './retry-queue.js';
@@ -186,9 +186,13 @@ export class Quarantine {
     this.#recent.delete(refKey(ref));
   }
 
-  /** Whether the checker's verdict may depend on what other objects write, which the object need not read. */
+  /**
+   * Whether to retry the object after changes that it does not read, because its verdict may depend on what others write.
+   * One that the audit found would cost a full check each time.
+   */
   dependsOnOthers(ref: ObjectRef): boolean {
-    return this.verdictOf(ref)?.evidence.length === 0;
+    const entry = this.#entries.get(refKey(ref));
+    return entry?.verdict?.evidence.length === 0 && !entry.faults.includes(FOUND_BY_AUDIT);
   }
 
   /** A render was accepted. An object that has left quarantine with it may be what another one lacked. */
