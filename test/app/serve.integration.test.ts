@@ -7,7 +7,7 @@ import { json, text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { event, FakeApiServer, list, refusal } from '../cluster/fake-api-server.js';
-import { COLD, type SiblingServer, startSibling } from '../cluster/leader/sibling-server.js';
+import { COLD, GRAPH, type SiblingServer, startSibling } from '../cluster/leader/sibling-server.js';
 import { freePorts } from '../support/free-ports.js';
 import { HttpsClient } from '../support/https-client.js';
 import type { LogLines } from '../support/log-lines.js';
@@ -240,6 +240,27 @@ describe('with the certificate of files', () => {
     start([...files, ...args], { POD_IP: '127.0.0.1', ...env });
     await log.wait((line) => line['msg'] === 'listening');
     await readyzWith(/\[\+\]render-graph ok: .*none of the 1 other Ready replicas has completed a render$/m);
+  });
+
+  it('closes its connections without a checker, once a sibling can judge', async () => {
+    const folder = scratch.folder('tls');
+    const names = [SERVER_NAME, '127.0.0.1'];
+    const made = await issueCertificate({ names, authority: 'test', lifetimeMs: 86_400_000 });
+    for (const [name, pem] of Object.entries({ 'tls.crt': made.cert, 'tls.key': made.key, 'ca.crt': made.ca }))
+      writeFileSync(join(folder, name), pem);
+    const other = (sibling = await startSibling('127.0.0.2', port, made, COLD));
+    const endpoints = [{ addresses: [other.address], ...ready }];
+    answers.set('GET endpointslices', (response) => response.end(JSON.stringify({ items: [{ endpoints }] })));
+    const files = ['--tls-cert', join(folder, 'tls.crt'), '--tls-key', join(folder, 'tls.key')];
+    start([...files, '--checker-socket', join(folder, 'absent.sock')]);
+    await until(() => other.asked.length > 1, 45_000);
+    const client = new HttpsClient(port, made.ca);
+    const connectionIs = (expected: string) => async (): Promise<boolean> =>
+      (await client.send({ body: '{}' }).catch(() => undefined))?.headers.connection === expected;
+    await until(connectionIs('keep-alive'));
+    other.answer = GRAPH;
+    await until(connectionIs('close'));
+    client.close();
   });
 });
 
