@@ -437,6 +437,7 @@ spec:
     # Rules that both frontends have.
     frontend-expect: { templateFile: proxy/frontend-expect.eta }
     frontend-handover: { templateFile: proxy/frontend-handover.eta }
+    frontend-client-address: { templateFile: proxy/frontend-client-address.eta }
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
     frontend-settings: { templateFile: settings/frontend.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }

@@ -18,15 +18,24 @@ export function isInNetwork(address: string, network: string): boolean {
   return bits !== '' && bits.length === prefix.length && bits.startsWith(prefix.slice(0, Number(length)));
 }
 
-/**
- * The test of an ACL for the clients in a network. HAProxy compares an IPv4 client with an IPv6 range as ::ffff:a.b.c.d,
- * so a range such as ::/0 would take all of them. For such a range, an address with a dot is made invalid first.
- */
+/** The test of an ACL for the clients in a network. */
 export function sourceIn(network: string): SafeText {
+  return includesMappedIpv4(network) ? addressIn(text`src`, network) : text`src -n ${network}`;
+}
+
+/**
+ * The test of an ACL for a sample that holds an address. HAProxy compares an IPv4 address with an IPv6 range as
+ * ::ffff:a.b.c.d, so a range such as ::/0 would take all of them. For such a range, an address with a dot is made invalid first.
+ */
+export function addressIn(sample: SafeText, network: string): SafeText {
+  const address = includesMappedIpv4(network) ? text`${sample},regsub(.*[.].*,none)` : sample;
+  return text`${address} -m ip -n ${network}`;
+}
+
+function includesMappedIpv4(network: string): boolean {
   const [base = '', length = 128] = network.split('/');
   const mayIncludeIpv4 = base.includes(':') && Number(length) < 96 && (Number(length) < 16 || /^[0:]/.test(base));
-  const includesIpv4 = mayIncludeIpv4 && isInNetwork('::ffff:0:0', network);
-  return includesIpv4 ? text`src,regsub(.*[.].*,none) -m ip -n ${network}` : text`src -n ${network}`;
+  return mayIncludeIpv4 && isInNetwork('::ffff:0:0', network);
 }
 
 function binary(groups: string[], radix: number, width: number): string {

@@ -29,6 +29,7 @@ export interface Snippets extends FeatureSnippets {
   'lua-routes': undefined;
 
   'frontend-headers': { port: LogFormat; scheme?: LogFormat; keepsOriginals?: boolean; verifiesClients?: boolean };
+  'frontend-client-address': undefined;
   'frontend-passthrough': { terminates: boolean };
   'frontend-settings': undefined;
   'frontend-expect': undefined;

@@ -1,6 +1,7 @@
 // Lists of allowed and denied client addresses.
 import type { AccessRule } from 'rendergate';
 import type { Policy } from '../../backend/model.js';
+import { includesEveryone } from '../../common/client-address.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { NETWORKS, parseNetworks } from '../../values/basic.js';
 import type { Feature } from '../feature.js';
@@ -114,8 +115,7 @@ export function sourceRules(sourceRanges: Policy['sourceRanges']): AccessRule[] 
   const rules: AccessRule[] = [];
   const { allow, deny } = sourceRanges ?? {};
   // A list with all addresses of both families refuses nobody.
-  if (allow && !(allow.includes('0.0.0.0/0') && allow.includes('::/0')))
-    rules.push({ type: 'allow list', values: allow, sources: 'allow' });
+  if (allow && !includesEveryone(allow)) rules.push({ type: 'allow list', values: allow, sources: 'allow' });
   if (deny) rules.push({ type: 'deny list', values: deny, sources: 'deny' });
   return rules;
 }
