@@ -91,7 +91,10 @@ describe('annotations on Gateway API objects', () => {
       const { allowed, message } = await cluster.review(object);
       expect(allowed).toBe(false);
       expect(message).toContain(`metadata.annotations["${key}"]`);
-      expect(message).toMatch(/not enforced on (HTTPRoute|Gateway)s[^]*with an Ingress/);
+      expect(message).toMatch(/not enforced on (HTTPRoute|Gateway)s/);
+      expect(message).toContain(
+        key === `${OWN}whitelist-source-range` ? `${OWN}allow-source-range` : 'with an Ingress',
+      );
     }
   });
 

@@ -1,5 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
 
+import type * as Misnamed from '../../deploy/haproxy/annotations/misnamed.js';
 import type * as Annotations from '../../deploy/haproxy/annotations/read.js';
 import type * as Claims from '../../deploy/haproxy/common/claims.js';
 import type * as Rules from '../../deploy/haproxy/ingress/rules.js';
@@ -49,6 +50,7 @@ describe('readAnnotations', () => {
 
   it('warns about an unknown name and a timeout without a unit', () => {
     const instance = annotated({ 'timeout-connect': '5', timeoutServer: '5s' });
+    loadModule<typeof Misnamed>('annotations/misnamed').checkUnknownAnnotations(instance);
     expect(readAnnotations(instance)).toEqual({ timeoutConnect: '5' });
     expect(reasonsOf(instance)).toEqual(['UnknownAnnotation', 'TimeoutWithoutUnit']);
   });

@@ -5,7 +5,7 @@ import type { Annotations, Optional } from '../common/kubernetes.js';
 import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
 import type { Annotation } from '../values/annotation.js';
 import { COMPATIBILITY, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
-import { findRow } from './table.js';
+import { findRow, nginxRow } from './table.js';
 
 /** The controllers whose access rules are recognized, with their annotation prefixes. */
 export const CONTROLLERS = {
@@ -37,7 +37,7 @@ const OPTION = /^auth-(realm|secret-type|signin|cache|keepalive|response-headers
 const SWITCH = /^enable-|-enable$|^ssl-passthrough$|^auth-tls-verify-client$/;
 
 /** Other controllers' names for a setting, by its name here or in ingress-nginx. */
-const SYNONYMS = {
+export const SYNONYMS = {
   'allow-source-range': ALLOW_LISTS,
   'denylist-source-range': DENY_LISTS,
   'auth-secret': ['basic-auth-secret'],
@@ -76,14 +76,14 @@ export function reportForeign(instance: Instance, keys: string[]): boolean {
 
 function rejectRule(instance: Instance, key: string): void {
   const row = equivalentOf(key);
-  const optIn = row?.nginx?.names.some((name) => NGINX_PREFIX + name === key)
+  const optIn = nginxRow(key)
     ? `, or ask the operator to annotate the IngressClass with ${COMPATIBILITY}: ingress-nginx`
     : '';
+  const fix = row
+    ? `replace it with ${PREFIX}${row.name}`
+    : (acknowledgementFix(key) ?? 'move this function to the application or another proxy, then remove the annotation');
   rejectAccessRule(instance, annotationPath(key), `this ${featureOf(key)} is not supported and would have no effect`, {
-    fix: row
-      ? `replace it with ${PREFIX}${row.name}${optIn}`
-      : (acknowledgementFix(key) ??
-        'move this function to the application or another proxy, then remove the annotation'),
+    fix: fix + optIn,
   });
 }
 
@@ -130,7 +130,8 @@ function matches(pattern: string, name: string): boolean {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 }
 
-function equivalentOf(key: string): Annotation | undefined {
+/** The annotation under rendergate's prefix that does what this one does in another controller. */
+export function equivalentOf(key: string): Annotation | undefined {
   const given = nameOf(key);
   const name = Object.entries(SYNONYMS).find(([, names]) => names.includes(given))?.[0] ?? given;
   return (

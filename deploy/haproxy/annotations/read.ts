@@ -1,13 +1,6 @@
 import { fail, type Fault } from 'rendergate';
-import { hasControlCharacter, quote } from '../common/fields.js';
-import {
-  annotationPath,
-  type Instance,
-  LACKS_PREREQUISITE,
-  rejectAccessRule,
-  SAME_IN_NGINX,
-  warn,
-} from '../common/instance.js';
+import { hasControlCharacter } from '../common/fields.js';
+import { annotationPath, type Instance, LACKS_PREREQUISITE, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations } from '../common/kubernetes.js';
 import { FEATURES } from '../features/table.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
@@ -36,9 +29,6 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
   const unmatched = keys.filter(
     (key) => !matches.some((match) => match.key === key) && !isAcknowledged(key, annotations),
   );
-  for (const key of unmatched.filter(isOwn)) {
-    warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`, SAME_IN_NGINX);
-  }
   if (reportForeign(instance, unmatched.filter(isForeign))) settings.blocked = true;
 
   const { migrationReport } = instance.extraContext;

@@ -1,6 +1,7 @@
 // The annotations that have no effect on a Gateway or a route, and the access rules that cannot be enforced there.
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
+import { misnamedRules, rejectMisnamedRule } from '../annotations/misnamed.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
@@ -56,23 +57,23 @@ function checkAnnotationKeys(
   // Raw configuration, and another controller's name under this prefix, can be meant to restrict access too.
   for (const key of keys) if (isOwn(key) && featureOfName(key.slice(PREFIX.length))) access.add(key);
   const reason = `this access annotation is not enforced on ${kind}s`;
-  const rejected = [];
+  const misnamed = misnamedRules(instance, kind, isEnforced);
+  const rejected: Restriction[] = [];
   for (const key of access) {
     if (isOwn(key) || instance.extraContext.unsupportedAccessRules !== 'warn') {
+      const fix = misnamed.get(key)?.fix ?? FIX;
       // A new Gateway or GatewayClass must not be denied for an object that it makes this controller's.
-      rejectAccessRule(instance, annotationPath(key), reason, { fix: FIX, ownChangesOnly: true }, consequence);
-      rejected.push(key);
+      rejectAccessRule(instance, annotationPath(key), reason, { fix, ownChangesOnly: true }, consequence);
+      rejected.push({ field: annotationPath(key), message: `${reason}, so ${consequence}; ${fix}` });
     } else {
       warn(instance, 'AccessRuleIgnored', `${key} is not enforced; requests pass without this check`);
     }
   }
   for (const key of keys.filter((one) => !access.has(one))) {
-    warn(
-      instance,
-      isOwn(key) ? 'AnnotationIgnored' : 'ForeignAnnotation',
-      `${key} has no effect on ${kind}s; remove it`,
-    );
+    const rule = misnamed.get(key);
+    const warning = isOwn(key) ? 'AnnotationIgnored' : 'ForeignAnnotation';
+    if (rule) rejectMisnamedRule(instance, rule);
+    else warn(instance, warning, `${key} has no effect on ${kind}s; remove it`);
   }
-  const [first] = rejected;
-  return first ? { field: annotationPath(first), message: `${reason}, so ${consequence}; ${FIX}` } : undefined;
+  return rejected[0];
 }

@@ -1,5 +1,6 @@
 import { accessSettings } from '../annotations/access.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
+import { checkUnknownAnnotations } from '../annotations/misnamed.js';
 import { readAnnotations } from '../annotations/read.js';
 import { annotationField } from '../annotations/table.js';
 import { rankOf } from '../common/claims.js';
@@ -35,6 +36,7 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   const { shared } = instance;
   const rank = rankOf(instance);
   const nginx = usesNginx(instance);
+  checkUnknownAnnotations(instance);
   const settings = readAnnotations(withDefaultAnnotations(instance, nginx), nginx);
   if (checkIngressPolicies(instance)) settings.blocked = true;
   warnAboutUnusedRouting(instance, settings);
