@@ -465,6 +465,7 @@ spec:
       group: host-claims
       kind: text
       templateFile: host-ownership/claims.eta
+      optionalConsumes: [listener-index]
       effects: [publishValue]
     host-wildcards:
       sources: [ingresses, listenersets, httproutes, grpcroutes, tlsroutes]
@@ -660,6 +661,21 @@ spec:
       kind: text
       templateFile: gateway/reference-grant.eta
       effects: [recordEvent]
+    namespaces-by-label:
+      sources: [namespaces]
+      requires: [gatewayclasses, gateways, namespaces]
+      group: namespaces-by-label
+      kind: text
+      templateFile: gateway/index/namespaces.eta
+      effects: [publishValue]
+    listener-index:
+      sources: [gateways, listenersets]
+      requires: [gatewayclasses, gateways]
+      group: listener-index
+      kind: text
+      templateFile: gateway/index/index.eta
+      optionalConsumes: [namespaces-by-label]
+      effects: [publishValue]
     # In the group of Ingresses, with which it shares certs/ and secrets/.
     gateway:
       sources: [gateways]
@@ -675,6 +691,7 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/listener-sets/listener-set.eta
+      consumes: [listener-index]
       optionalConsumes: [host-claims, host-wildcards, foreign-policies]
       effects: [publishValue, recordEvent]
     gateway-listeners:
@@ -732,7 +749,7 @@ spec:
       group: routes
       kind: text
       templateFile: routes/route.eta
-      consumes: [gateways]
+      consumes: [gateways, listener-index]
       optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     httproute-backends:
@@ -815,7 +832,7 @@ spec:
       group: routes
       kind: text
       templateFile: streams/route.eta
-      consumes: [gateways]
+      consumes: [gateways, listener-index]
       optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies]
       effects: [publishValue, recordEvent, declareTraffic]
     stream-map:

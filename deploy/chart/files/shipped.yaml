@@ -530,6 +530,8 @@ spec:
         - hostOwnership
       group: host-claims
       kind: text
+      optionalConsumes:
+        - listener-index
       effects:
         - publishValue
     host-wildcards:
@@ -829,6 +831,30 @@ spec:
       kind: text
       effects:
         - recordEvent
+    namespaces-by-label:
+      sources:
+        - namespaces
+      requires:
+        - gatewayclasses
+        - gateways
+        - namespaces
+      group: namespaces-by-label
+      kind: text
+      effects:
+        - publishValue
+    listener-index:
+      sources:
+        - gateways
+        - listenersets
+      requires:
+        - gatewayclasses
+        - gateways
+      group: listener-index
+      kind: text
+      optionalConsumes:
+        - namespaces-by-label
+      effects:
+        - publishValue
     gateway:
       sources:
         - gateways
@@ -852,6 +878,8 @@ spec:
         - listenersets
       group: routing
       kind: text
+      consumes:
+        - listener-index
       optionalConsumes:
         - host-claims
         - host-wildcards
@@ -956,6 +984,7 @@ spec:
       kind: text
       consumes:
         - gateways
+        - listener-index
       optionalConsumes:
         - host-claims
         - host-wildcards
@@ -1100,6 +1129,7 @@ spec:
       kind: text
       consumes:
         - gateways
+        - listener-index
       optionalConsumes:
         - host-claims
         - host-wildcards

@@ -1,5 +1,8 @@
 import { isList, isMapping } from './fields.js';
 
+/** The API server gives every Namespace this label. */
+export const NAMESPACE_NAME_LABEL = 'kubernetes.io/metadata.name';
+
 /** Evaluates a Kubernetes label selector. An empty one matches everything; a missing or malformed one matches nothing. */
 export function matchesSelector(selector: unknown, labels: Record<string, unknown>): boolean {
   if (!isMapping(selector)) return false;

@@ -5,21 +5,30 @@ import type { RoutedHost } from './hosts/kept-hosts.js';
 import type { PortRequest } from './sockets/ports.js';
 import type {
   BoundSocket,
-  GatewayPlan,
   GatewayService,
   GatewaySpec,
   GatewayStatus,
   HeldListener,
+  Listener,
   ListenerOutcome,
-  ListenerSetPlan,
   ListenerSetSpec,
   MergedListeners,
   ObjectName,
+  ParentPlan,
   ParentStatus,
   PortState,
   Problem,
   StreamSocket,
 } from './types.js';
+
+/** The cells that routes read of their parents. */
+interface ParentCells {
+  /** These two are by "namespace/name". */
+  plan: ParentPlan;
+  'listener-ids': string[];
+  /** By listener id. */
+  listener: Listener;
+}
 
 declare module '../common/cells.js' {
   interface RoutingCells {
@@ -33,9 +42,8 @@ declare module '../common/cells.js' {
     [setsOfGateway: `listener sets of ${string}`]: ListenerSetSpec;
   }
 
-  interface GatewaysCells {
-    /** These three are by "namespace/name". */
-    plan: GatewayPlan;
+  interface GatewaysCells extends ParentCells {
+    /** These two are by "namespace/name". */
     status: GatewayStatus;
     service: GatewayService;
     /** These three are by socket. */
@@ -69,9 +77,8 @@ declare module '../common/cells.js' {
       /** By socket. */
       'gateway-port-request': PortRequest;
     };
-    'listener-sets': {
-      /** These three are by "namespace/name". */
-      plan: ListenerSetPlan;
+    'listener-sets': ParentCells & {
+      /** These two are by "namespace/name". */
       status: ParentStatus;
       [acceptedSetsOfGateway: `attached to ${string}`]: true;
       /** By listener id. */

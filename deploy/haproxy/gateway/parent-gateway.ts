@@ -1,9 +1,9 @@
 // The references from routes and ListenerSets to their parents.
 import { isName, listOf } from '../common/fields.js';
 import type { ObjectReference } from '../common/gateway-api.js';
-import { type Instance, type Resources, warn } from '../common/instance.js';
+import { type Instance, type Resources, type Subject, warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
-import { matchesSelector } from '../common/label-selector.js';
+import { matchesSelector, NAMESPACE_NAME_LABEL } from '../common/label-selector.js';
 import { GATEWAY_GROUP } from './status/conditions.js';
 import type { Listener, ObjectName } from './types.js';
 
@@ -12,6 +12,13 @@ export function parentName(ref: Optional<ObjectReference>, kind: string, ownName
   if ((ref?.group ?? GATEWAY_GROUP) !== GATEWAY_GROUP || (ref?.kind ?? 'Gateway') !== kind) return undefined;
   const namespace = ref?.namespace ?? ownNamespace;
   return isName(namespace) && isName(ref?.name) ? { namespace, name: ref.name } : undefined;
+}
+
+/** The Gateway or ListenerSet that a parentRef of a route names, if any. */
+export function parentOfRoute(ref: Optional<ObjectReference>, ownNamespace: string): Subject | undefined {
+  const isSet = ref?.kind === 'ListenerSet';
+  const name = parentName(ref, isSet ? 'ListenerSet' : 'Gateway', ownNamespace);
+  return name && { alias: isSet ? 'listenersets' : 'gateways', ...name };
 }
 
 export function keyOf({ namespace, name }: ObjectName): string {
@@ -28,9 +35,9 @@ export function allowsNamespace(
   if (namespaces.from !== 'Selector') return namespaces.from === 'All';
   const object = resources.namespaces.find('', namespace);
   // Files need not include the Namespace, and its watch can lag. Only its name is known then, so no label counts as absent.
-  const nameLabel = 'kubernetes.io/metadata.name';
-  if (!object && listOf(namespaces.selector?.matchExpressions).some((one) => one?.key !== nameLabel)) return false;
-  return matchesSelector(namespaces.selector, { ...object?.metadata.labels, [nameLabel]: namespace });
+  if (!object && listOf(namespaces.selector?.matchExpressions).some((one) => one?.key !== NAMESPACE_NAME_LABEL))
+    return false;
+  return matchesSelector(namespaces.selector, { ...object?.metadata.labels, [NAMESPACE_NAME_LABEL]: namespace });
 }
 
 /** No controller writes a status for such a parent, so the warning is all that the author gets. */

@@ -3,6 +3,7 @@ import { isName } from '../common/fields.js';
 import { objectKey, warn } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
 import { servesHttp3 } from '../features/http3/settings.js';
+import { publishPlannedListeners } from './index/sources.js';
 import { assignedAddresses, grantAddresses } from './service/addresses.js';
 import { shareClientIdentity } from './tls/client-certificate.js';
 import { reportListeners } from './listeners/warnings.js';
@@ -52,7 +53,9 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
     problem: causes[0],
     portOf: ({ socket }) => states.get(socket),
   });
-  shared.publish('plan', key, { listeners: planned });
+  const { namespace, name } = instance.renderSubject;
+  shared.publish('plan', key, { gateway: { namespace, name } });
+  publishPlannedListeners(instance, planned);
   shareClientIdentity(instance);
   shared.publish('status', key, gatewayStatus(instance, { ...spec, listeners }, merged, unusable, isServed));
   for (const socket of sockets) publishSocket(instance, socket, all);

@@ -32,11 +32,8 @@ export type Listener = {
   namespaces: { from: string; selector?: Unchecked<LabelSelector> };
 };
 
-/** The cell `plan` of the group `gateways`, by "namespace/name". */
-export type GatewayPlan = { listeners: Listener[] };
-
-/** The cell `plan` of the group `listener-sets`. `refusal` is the reason why the set has no listeners. */
-export type ListenerSetPlan = GatewayPlan & { gateway: ObjectName; refusal?: string };
+/** What every route of a Gateway or ListenerSet reads. `refusal` is the reason why a set has no listeners. */
+export type ParentPlan = { gateway: ObjectName; refusal?: string };
 
 /** What maps need to know about a listener that has its hostname. */
 export type HeldListener = Omit<Listener, 'name' | 'kinds' | 'namespaces'>;

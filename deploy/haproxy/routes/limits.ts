@@ -3,6 +3,7 @@
 import { fail, toJson } from 'rendergate';
 import { assumingWinners, countThatFit, mapText, type Metered } from '../common/metering.js';
 import { withRouteHostname } from './hostname-precedence.js';
+import { inServingOrder } from './listener-order.js';
 import {
   checkMapEntries,
   indexEntries,
@@ -11,7 +12,7 @@ import {
   patternEntries,
   writePatterns,
 } from './map.js';
-import type { RouteInstance, RoutePlan, RouteSite } from './types.js';
+import type { RouteInstance, RouteParent, RoutePlan, RouteSite } from './types.js';
 
 // These deny a change of the route. They keep it within the render time of a review.
 const MAX_COMBINATIONS = 1024;
@@ -71,18 +72,15 @@ export function checkPlanLength({ rules, backends }: RoutePlan): number {
  */
 export function fittingSites(
   instance: RouteInstance & Metered,
+  parents: RouteParent[],
   plan: RoutePlan,
   countPublishable: (sites: RouteSite[]) => number,
 ): RouteSite[] {
-  const matches = matchCount(plan);
-  let total = 0;
-  const sites = plan.sites.slice(0, Math.floor(MAX_SERVED_COMBINATIONS / matches)).filter((site) => {
-    const lengths = mapEntryLengths({ ...plan, sites: [site] });
-    for (const length of lengths) total += length;
-    return hasShortLines(lengths);
-  });
-  if (sites.length * matches <= FEW_COMBINATIONS && total <= SHORT_ENTRIES_LENGTH) return sites;
+  if (isSmall(plan)) return plan.sites;
 
+  const sites = inServingOrder(parents, plan.sites, ({ listener }) => listener)
+    .slice(0, Math.floor(MAX_SERVED_COMBINATIONS / matchCount(plan)))
+    .filter((site) => hasShortLines(mapEntryLengths({ ...plan, sites: [site] })));
   const publishable = sites.slice(0, countPublishable(sites));
   const index = publishable.map((site) => longestEntries(instance, plan, site, indexEntries));
   const patterns = publishable.map((site) => longestEntries(instance, plan, site, patternEntries));
@@ -91,6 +89,12 @@ export function fittingSites(
     countThatFit(instance, patterns, (part) => writePatterns(instance, part.flat())),
   );
   return sites.slice(0, count);
+}
+
+function isSmall(plan: RoutePlan): boolean {
+  if (plan.sites.length * matchCount(plan) > FEW_COMBINATIONS) return false;
+  const lengths = plan.sites.flatMap((site) => mapEntryLengths({ ...plan, sites: [site] }));
+  return hasShortLines(lengths) && lengths.reduce((sum, length) => sum + length, 0) <= SHORT_ENTRIES_LENGTH;
 }
 
 /** Other routes decide under which of its two hostnames a site is written. */

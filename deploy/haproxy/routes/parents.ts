@@ -6,41 +6,51 @@ import { describeProblem, reportProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { GATEWAY_GROUP } from '../gateway/status/conditions.js';
 import { type ParentNamespaces, routeHostProblems } from '../gateway/hosts/ownership.js';
+import { listenersForRoute } from '../gateway/index/lookup.js';
+import { plannedSource } from '../gateway/index/sources.js';
 import {
   allowsNamespace,
   keyOf,
-  parentName,
+  parentOfRoute,
   warnIfGatewayMissing,
   warnIfSetMissing,
 } from '../gateway/parent-gateway.js';
-import type { ListenerSetPlan, ObjectName } from '../gateway/types.js';
-import type { Attachment, RouteInstance, RouteParent } from './types.js';
+import type { ObjectName, ParentPlan } from '../gateway/types.js';
+import type { Attachment, RouteInstance, RouteParent, ServedParent } from './types.js';
 
 /** The parentRefs that name a Gateway of this controller, or a ListenerSet of one. */
-export function servedParents(instance: RouteInstance): RouteParent[] {
-  const parents = new Map<string, RouteParent>();
+export function servedParents(instance: RouteInstance): ServedParent[] {
+  const parents = new Map<string, ServedParent>();
   listOf(instance.item.spec?.parentRefs).forEach((ref, index) => {
-    const kind = ref?.kind === 'ListenerSet' ? 'ListenerSet' : 'Gateway';
-    const parent = parentName(ref, kind, instance.renderSubject.namespace);
+    const parent = parentOfRoute(ref, instance.renderSubject.namespace);
     if (!parent) return;
+    const kind = parent.alias === 'gateways' ? 'Gateway' : 'ListenerSet';
     const field = `spec.parentRefs[${index}]`;
     const plan = kind === 'Gateway' ? gatewayPlan(instance, field, parent) : setPlan(instance, field, parent);
     const parentRef = { ...ref, group: GATEWAY_GROUP, kind };
-    if (plan) parents.set(toJson(parentRef), { field, parentRef, namespace: parent.namespace, ...plan });
+    if (plan) parents.set(toJson(parentRef), { field, parentRef, source: plannedSource(instance, parent), ...plan });
   });
   return [...parents.values()];
 }
 
-function gatewayPlan(instance: RouteInstance, field: string, gateway: ObjectName): ListenerSetPlan | undefined {
+function gatewayPlan(instance: RouteInstance, field: string, gateway: ObjectName): ParentPlan | undefined {
   const plan = instance.shared.select('gateways', 'plan', keyOf(gateway));
   if (!plan) warnIfGatewayMissing(instance, field, gateway);
-  return plan && { ...plan, gateway };
+  return plan;
 }
 
-function setPlan(instance: RouteInstance, field: string, set: ObjectName): ListenerSetPlan | undefined {
+function setPlan(instance: RouteInstance, field: string, set: ObjectName): ParentPlan | undefined {
   const plan = instance.shared.select('listener-sets', 'plan', keyOf(set));
   if (!plan) warnIfSetMissing(instance, field, set);
   return plan;
+}
+
+/** @param hostnames `*` is any host. */
+export function withListeners(instance: RouteInstance, parents: ServedParent[], hostnames: string[]): RouteParent[] {
+  return parents.map((parent) => ({
+    ...parent,
+    listeners: listenersForRoute(instance, parent.source, parent.parentRef, hostnames),
+  }));
 }
 
 /**
@@ -49,10 +59,11 @@ function setPlan(instance: RouteInstance, field: string, set: ObjectName): Liste
  */
 export function attach(
   instance: RouteInstance,
-  { field, parentRef, namespace, gateway, listeners, refusal }: RouteParent,
+  { field, parentRef, source, gateway, listeners, refusal }: RouteParent,
   hostnames: string[],
 ): Attachment {
-  const { name, sectionName = null, port = null } = parentRef;
+  const { namespace, name } = source.parent;
+  const { sectionName = null, port = null } = parentRef;
   const { kind } = routeKindOf(instance.renderSubject);
   const parent = `${parentRef.kind} ${namespace}/${name}`;
   const refuse = (reason: string, message: string): Attachment => ({
@@ -62,13 +73,12 @@ export function attach(
   });
 
   if (refusal) return refuse('NoMatchingParent', `${parent} is not accepted (${refusal}); see its status`);
-  const selected = listeners.filter((one) => one.name === (sectionName ?? one.name) && one.port === (port ?? one.port));
-  if (selected.length === 0) {
+  if (listeners.length === 0) {
     const wanted =
       (sectionName === null ? '' : ` ${quote(sectionName)}`) + (port === null ? '' : ` on port ${quote(port)}`);
     return refuse('NoMatchingParent', `${parent} has no listener${wanted}; check sectionName and port`);
   }
-  const forKind = selected.filter((one) => one.kinds.includes(kind));
+  const forKind = listeners.filter((one) => one.kinds.includes(kind));
   if (forKind.length === 0) {
     return refuse('NotAllowedByListeners', `${parent} takes no ${kind}s here; check its protocol and allowedRoutes`);
   }

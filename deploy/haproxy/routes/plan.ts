@@ -15,13 +15,22 @@ import { publishForwarding } from './forwarding.js';
 import { failureAnswer } from './grpc.js';
 import { withPrecedence } from './hostname-precedence.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
+import { inListedOrder } from './listener-order.js';
 import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
-import { attach } from './parents.js';
+import { attach, withListeners } from './parents.js';
 import { readRouteRules } from './rules.js';
 import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
-import type { Attachment, RouteFindings, RouteInstance, RouteParent, RoutePlan, RouteSite } from './types.js';
+import type {
+  Attachment,
+  RouteFindings,
+  RouteInstance,
+  RouteParent,
+  RoutePlan,
+  RouteSite,
+  ServedParent,
+} from './types.js';
 
 const MAX_HOSTNAMES = 16;
 
@@ -31,7 +40,7 @@ const MAX_HOSTNAMES = 16;
  */
 export function publishRoute(
   instance: RouteInstance & Metered,
-  parents: RouteParent[],
+  servedParents: ServedParent[],
 ): { attachments: Attachment[]; findings: RouteFindings } {
   const access = checkRouteAccess(instance);
   const { blocked, restriction, unresolved, users } = access;
@@ -43,6 +52,7 @@ export function publishRoute(
     unresolved: unresolved ? [unresolved] : [],
   };
   const hostnames = readHostnames(instance.item.spec?.hostnames, findings.rejection);
+  const parents = withListeners(instance, servedParents, hostnames ?? ['*']);
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
   attachPolicies(instance, parents, attachments, findings.unresolved);
   // If not all listeners fit, those that the route names come first.
@@ -76,7 +86,7 @@ export function publishRoute(
     if (excess.length > 0) checkPlanLength(plan);
     const variants = ifResolved ? [largest, plan] : [plan];
     const fit = (wanted: RouteSite[]): RouteSite[] =>
-      fittingSites(instance, { ...largest, sites: wanted }, (part) =>
+      fittingSites(instance, parents, { ...largest, sites: wanted }, (part) =>
         Math.min(...variants.map((one) => countPublishable(one, part))),
       );
     const fitting = fit(sites);
@@ -163,12 +173,15 @@ function reportOmitted(
 ): void {
   const keys = new Set(served.map(({ listener, hostname }) => `${listener} ${hostname}`));
   attachments.forEach((attachment, index) => {
-    const { field, listeners } = parents[index] as RouteParent;
+    const parent = parents[index] as RouteParent;
+    const { field } = parent;
     const sites = sitesOf(attachment.listeners);
     const omitted = sites.filter(({ listener, hostname }) => !keys.has(`${listener} ${hostname}`));
     if (omitted.length === 0) return;
     const ids = new Set(omitted.map(({ listener }) => listener));
-    const [first, ...more] = listeners.filter(({ id }) => ids.has(id)).map(({ name }) => name);
+    const [first, ...more] = inListedOrder(parent)
+      .filter(({ id }) => ids.has(id))
+      .map(({ name }) => name);
     const where = `listener ${first}${more.length > 0 ? ` and ${more.length} more` : ''}`;
     const message = `the route is too large to be served on ${where}; split it, or set sectionName`;
     if (omitted.length === sites.length) {

@@ -1,5 +1,6 @@
 import { includesHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
+import { listenersForHost } from '../gateway/index/lookup.js';
 import type { Listener } from '../gateway/types.js';
 import type { RouteInstance, RouteParent, RouteSite } from './types.js';
 
@@ -7,13 +8,13 @@ import type { RouteInstance, RouteParent, RouteSite } from './types.js';
 export function warnOfShadowedHostnames(instance: RouteInstance, parents: RouteParent[], sites: RouteSite[]): void {
   const served = new Set(sites.map(({ listener, hostname }) => `${listener} ${hostname}`));
   const reported = new Set<string>();
-  for (const { field, listeners } of parents) {
+  for (const { field, listeners, source } of parents) {
     const byId = new Map(listeners.map((one) => [one.id, one]));
     for (const { listener, hostname } of sites) {
       const own = byId.get(listener);
       // No other listener is more specific for a listener's own hostname.
       if (!own || hostname === (own.hostname ?? '*') || reported.has(hostname)) continue;
-      const taker = selectedListener(listeners, own, hostname);
+      const taker = selectedListener(listenersForHost(instance, source, own.port, hostname), own, hostname);
       if (served.has(`${taker.id} ${hostname}`)) continue;
       reported.add(hostname);
       const effect = `requests for ${hostname} on port ${own.port} go to listener ${taker.name}, not to this route`;

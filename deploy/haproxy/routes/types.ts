@@ -5,7 +5,8 @@ import type { Instance } from '../common/instance.js';
 import type { RouteProblem } from '../common/problems.js';
 import type { UsersSource } from '../features/basic-auth/userlists.js';
 import type { Filters } from '../features/filter.js';
-import type { ListenerSetPlan } from '../gateway/types.js';
+import type { ListenerSource } from '../gateway/index/lookup.js';
+import type { Listener, ParentPlan } from '../gateway/types.js';
 import type { Expression } from './regex/expression.js';
 
 export type RouteInstance = Instance<HttpRoute>;
@@ -86,7 +87,10 @@ export type RouteFindings = {
 };
 
 /** An entry of `spec.parentRefs`, with the namespace, the listeners and the Gateway of the object that it names. */
-export type RouteParent = ListenerSetPlan & { field: string; parentRef: ParentReference; namespace: string };
+export type ServedParent = ParentPlan & { field: string; parentRef: ParentReference; source: ListenerSource<Listener> };
+
+/** `listeners` are those of `listenersForRoute`. */
+export type RouteParent = ServedParent & { listeners: Listener[] };
 
 /** The listeners of one parent that accept the route, or why none does. */
 export type Attachment = {

@@ -26,8 +26,7 @@ export function fittingPlan(
   plan: StreamPlan,
   publish: (plan: StreamPlan) => void,
 ): StreamPlan {
-  const requested = plan.listeners.reduce((sum, { hostnames }) => sum + hostnames.length, 0);
-  const all = Math.min(requested, MAX_COMBINATIONS);
+  const all = Math.min(combinationsOf(plan.listeners), MAX_COMBINATIONS);
   const alone = assumingWinners(instance, () => plan.rank);
   const hasRoom = (count: number): boolean =>
     fits(instance, () => {
@@ -35,7 +34,15 @@ export function fittingPlan(
       publish(part);
       return mapText(streamEntries(alone, part).entries);
     });
-  return withFirstHostnames(plan, all <= FEW || hasRoom(all) ? all : largest(0, all - 1, hasRoom));
+  return withFirstHostnames(plan, isSmall(plan.listeners) || hasRoom(all) ? all : largest(0, all - 1, hasRoom));
+}
+
+export function isSmall(listeners: StreamListener[]): boolean {
+  return combinationsOf(listeners) <= FEW;
+}
+
+function combinationsOf(listeners: StreamListener[]): number {
+  return listeners.reduce((sum, { hostnames }) => sum + hostnames.length, 0);
 }
 
 function withFirstHostnames(plan: StreamPlan, count: number): StreamPlan {

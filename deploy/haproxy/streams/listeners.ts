@@ -7,9 +7,10 @@ import { attempt, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import type { Listener } from '../gateway/types.js';
 import { attachPolicies } from '../routes/backend-tls.js';
+import { inServingOrder } from '../routes/listener-order.js';
 import { attach } from '../routes/parents.js';
 import type { Attachment, RouteInstance, RouteParent } from '../routes/types.js';
-import { MAX_HOSTNAMES, MAX_WILDCARD_LABELS } from './limits.js';
+import { isSmall, MAX_HOSTNAMES, MAX_WILDCARD_LABELS } from './limits.js';
 import { splitName } from './splits.js';
 import type { StreamListener, Transport } from './types.js';
 
@@ -77,7 +78,9 @@ export function attachStreamRoute(
       found.set(id, { id, name, parents: [index], hostnames: overlapping, split });
     }
   }
-  return { attachments, listeners: [...found.values()], transports };
+  const all = [...found.values()];
+  const listeners = isSmall(all) ? all : inServingOrder(parents, all, ({ id }) => id);
+  return { attachments, listeners, transports };
 }
 
 /**

@@ -4,8 +4,9 @@ import type { Metered } from '../common/metering.js';
 import { attempt, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { publishServices } from '../features/zones/services.js';
+import { withListeners } from '../routes/parents.js';
 import { declareRouteFaults } from '../routes/traffic.js';
-import type { Attachment, RouteFindings, RouteInstance, RouteParent } from '../routes/types.js';
+import type { Attachment, RouteFindings, RouteInstance, RouteParent, ServedParent } from '../routes/types.js';
 import { checkStreamAccess } from './access.js';
 import { fittingPlan } from './limits.js';
 import { attachStreamRoute, readHostnames, reportOmitted } from './listeners.js';
@@ -22,11 +23,12 @@ export function streamPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'
  * Validates a route, and publishes its plan, its claims and what its status reports. An invalid route has no hostnames,
  * unless it restricts access: another route could then take its connections.
  */
-export function publishStreamRoute(instance: RouteInstance & Metered, parents: RouteParent[]): void {
+export function publishStreamRoute(instance: RouteInstance & Metered, servedParents: ServedParent[]): void {
   const { restricts, restriction, isBlocked } = checkStreamAccess(instance);
   const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], ignored: [], unresolved: [], isBlocked };
   const hostnames = readHostnames(instance, findings.rejection);
   const refs = attempt(findings.rejection, () => readRule(instance, findings)) ?? [];
+  const parents = withListeners(instance, servedParents, hostnames ?? ['*']);
   const attached = attachStreamRoute(instance, parents, hostnames ?? ['*'], findings.unresolved);
   const { transports } = attached;
   // The references of a route without listeners are checked too.

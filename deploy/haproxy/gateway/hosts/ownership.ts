@@ -1,17 +1,9 @@
 // The hosts that routes and ListenerSets claim and may serve. A Gateway claims nothing, because it has its own address.
 import { pathKey, unique } from 'rendergate';
 import { listOf } from '../../common/fields.js';
-import type {
-  Gateway,
-  GrpcMatch,
-  HttpMatch,
-  HttpRoute,
-  ListenerSet,
-  ParentReference,
-  RouteNamespaces,
-} from '../../common/gateway-api.js';
+import type { GrpcMatch, HttpMatch, HttpRoute, ListenerSet } from '../../common/gateway-api.js';
 import { intersectHostnames, isHost } from '../../common/hostnames.js';
-import type { Instance, Resources } from '../../common/instance.js';
+import type { Instance, Subject } from '../../common/instance.js';
 import type { Optional } from '../../common/kubernetes.js';
 import { reportProblem, type RouteProblem } from '../../common/problems.js';
 import { routeKindOf } from '../../common/route-kinds.js';
@@ -19,8 +11,11 @@ import { isChallengePath } from '../../common/url-paths.js';
 import { expressionPrefix, hostProblem, type HostRequest } from '../../features/host-ownership/permission.js';
 import { enforcesOwnership } from '../../features/host-ownership/settings.js';
 import { servedGatewayClass } from '../class.js';
+import { listenersForRoute } from '../index/lookup.js';
+import { storedSource } from '../index/sources.js';
+import { hostnameOf } from '../index/stored-listeners.js';
 import { publishRoutedHosts } from './kept-hosts.js';
-import { allowsNamespace, keyOf, parentName } from '../parent-gateway.js';
+import { allowsNamespace, keyOf, parentOfRoute } from '../parent-gateway.js';
 import type { Listener, ListenerSpec, ObjectName } from '../types.js';
 
 /** Undefined if the object is not served. This runs before the Gateways are validated, so it reads them as they are stored. */
@@ -32,11 +27,11 @@ export function gatewayApiHosts(instance: Instance): string[] | undefined {
 }
 
 function setHosts(instance: Instance<ListenerSet>): string[] | undefined {
-  const gateway = gatewayOfSet(instance, instance.item);
+  const gateway = servedGateway(instance, instance.renderSubject);
   if (!gateway) return undefined;
-  const namespace = gateway.metadata.namespace ?? '';
+  const { namespace, allowedListeners } = gateway;
   if (namespace === instance.renderSubject.namespace) return [];
-  if (!allows(instance, gateway.spec?.allowedListeners?.namespaces, 'None', namespace)) return [];
+  if (!allowsNamespace(instance, allowedListeners, namespace)) return [];
   return listOf(instance.item.spec?.listeners).map((listener) => hostnameOf(listener?.hostname));
 }
 
@@ -44,25 +39,24 @@ function setHosts(instance: Instance<ListenerSet>): string[] | undefined {
 function routeHosts(instance: Instance<HttpRoute>): string[] | undefined {
   const { spec } = instance.item;
   const parents = listOf(spec?.parentRefs).flatMap((ref) => {
-    const found = servedParent(instance, ref);
-    return found ? [{ ref, ...found }] : [];
+    const parent = parentOfRoute(ref, instance.renderSubject.namespace);
+    const gateway = parent && servedGateway(instance, parent);
+    return ref && gateway ? [{ ref, parent, gateway }] : [];
   });
   if (parents.length === 0) return undefined;
   const use = useOf(instance);
   const given = listOf(spec?.hostnames).map(hostnameOf);
+  const hostnames = given.length > 0 ? given.filter((one) => one === '*' || isHost(one)) : ['*'];
   const routed = parents.flatMap(({ ref, parent, gateway }) => {
-    const [namespace, name] = [gateway.metadata.namespace ?? '', gateway.metadata.name ?? ''];
-    const place = { parent: parent.metadata.namespace ?? '', gateway: namespace };
-    const allowsSets = (gateway.spec?.allowedListeners?.namespaces?.from ?? 'None') !== 'None';
-    return listOf(parent.spec?.listeners)
-      .filter((one) => (ref?.sectionName ?? one?.name) === one?.name && (ref?.port ?? one?.port) === one?.port)
-      .filter((one) => allows(instance, one?.allowedRoutes?.namespaces, 'Same', place.parent))
-      .flatMap((one) => {
-        const listener = hostnameOf(one?.hostname);
-        return intersectHostnames(listener, given.length > 0 ? given : ['*'])
+    const place = { parent: parent.namespace, gateway: gateway.namespace };
+    const allowsSets = gateway.allowedListeners.from !== 'None';
+    return listenersForRoute(instance, storedSource(instance, parent), ref, hostnames)
+      .filter(({ namespaces }) => allowsNamespace(instance, namespaces, parent.namespace))
+      .flatMap(({ port, hostname: listener }) =>
+        intersectHostnames(listener, hostnames)
           .filter(isHost)
-          .map((host) => ({ gateway: keyOf({ namespace, name }), port: one?.port, listener, host, allowsSets, place }));
-      });
+          .map((host) => ({ gateway: keyOf(gateway), port, listener, host, allowsSets, place })),
+      );
   });
   publishRoutedHosts(
     instance,
@@ -72,43 +66,14 @@ function routeHosts(instance: Instance<HttpRoute>): string[] | undefined {
   return routed.filter(({ host, place }) => !isExempt(instance, use, place, host)).map(({ host }) => host);
 }
 
-function servedParent(
-  instance: Instance,
-  ref: Optional<ParentReference>,
-): { parent: Gateway | ListenerSet; gateway: Gateway } | undefined {
-  const { namespace } = instance.renderSubject;
-  const name = parentName(ref, 'ListenerSet', namespace);
-  // The watch can be disabled.
-  const { listenersets }: Partial<Resources> = instance.resources;
-  const set = name && listenersets?.find(name.namespace, name.name);
-  const gateway = set ? gatewayOfSet(instance, set) : servedGateway(instance, parentName(ref, 'Gateway', namespace));
-  return gateway && { parent: set ?? gateway, gateway };
-}
+type ServedGateway = ObjectName & { allowedListeners: Listener['namespaces'] };
 
-function gatewayOfSet(instance: Instance, { metadata, spec }: ListenerSet): Gateway | undefined {
-  return servedGateway(instance, parentName(spec?.parentRef, 'Gateway', metadata.namespace ?? ''));
-}
-
-function servedGateway(instance: Instance, name: ObjectName | undefined): Gateway | undefined {
-  const item = name && instance.resources.gateways.find(name.namespace, name.name);
-  return item && servedGatewayClass({ ...instance, item }) && item;
-}
-
-function allows(
-  instance: Instance,
-  given: Optional<RouteNamespaces>,
-  byDefault: string,
-  parentNamespace: string,
-): boolean {
-  const namespaces: Listener['namespaces'] = {
-    from: given?.from ?? byDefault,
-    ...(given?.selector && { selector: given.selector }),
-  };
-  return allowsNamespace(instance, namespaces, parentNamespace);
-}
-
-function hostnameOf(given: unknown): string {
-  return typeof given === 'string' && given !== '' ? given.toLowerCase() : '*';
+/** The Gateway that a parent is or belongs to, if this controller serves it. */
+function servedGateway({ shared }: Instance, parent: Subject): ServedGateway | undefined {
+  const name = parent.alias === 'gateways' ? parent : shared.select('listener-index', 'gateway-of-set', keyOf(parent));
+  if (!name) return undefined;
+  const allowedListeners = shared.select('listener-index', 'allowed-listeners', keyOf(name));
+  return allowedListeners && { ...name, allowedListeners };
 }
 
 type RouteUse = Pick<HostRequest, 'uses'> & { isSolver: boolean; forwards: boolean };

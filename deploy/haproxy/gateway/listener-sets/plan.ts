@@ -1,6 +1,7 @@
 import { objectKey, warn } from '../../common/instance.js';
 import { MAX_PORTS, MAX_PORTS_OF_NAMESPACE } from './limits.js';
 import { listenerSetStatus } from './status.js';
+import { publishPlannedListeners } from '../index/sources.js';
 import { reportListeners } from '../listeners/warnings.js';
 import { conflictOf, isValid, planListener } from '../listeners/listeners.js';
 import { keyOf } from '../parent-gateway.js';
@@ -68,7 +69,8 @@ export function publishListenerSetPlan(instance: ListenerSetInstance): void {
     isSupported(listener) && outcomes !== undefined && !outcomes[index]?.refusal;
 
   const refusal = given.length === 0 ? rejected?.reason : undefined;
-  shared.publish('plan', key, { gateway: parent, listeners: planned, ...(refusal && { refusal }) });
+  shared.publish('plan', key, { gateway: parent, ...(refusal && { refusal }) });
+  publishPlannedListeners(instance, planned);
   listeners.forEach((listener, index) => {
     if (!isHolding(listener, index)) return;
     const { id, socket, port, protocol, hostname, passthrough, programmed } = planListener(listener, !rejected);

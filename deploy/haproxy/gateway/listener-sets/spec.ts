@@ -1,9 +1,7 @@
 import type { Fault } from 'rendergate';
 import { rankOf } from '../../common/claims.js';
-import type { Gateway } from '../../common/gateway-api.js';
 import { objectKey } from '../../common/instance.js';
 import { checkListenerAccess } from '../access.js';
-import { servedGatewayClass } from '../class.js';
 import { markForeignListeners } from '../hosts/ownership.js';
 import { limitCertificateNames, limitReferences } from '../limits.js';
 import { checkSetSize } from './limits.js';
@@ -16,19 +14,17 @@ import { warnAboutUnknownFields } from '../unknown-fields.js';
 
 /** Validates a ListenerSet whose Gateway belongs to this controller. Only an allowed set is passed on to the Gateway. */
 export function publishListenerSetSpec(instance: ListenerSetInstance): void {
-  const { item, renderSubject, resources, shared } = instance;
+  const { item, renderSubject, shared } = instance;
   const parent = parentName(item.spec?.parentRef, 'Gateway', renderSubject.namespace);
   if (!parent) return;
-  const gateway = resources.gateways.find(parent.namespace, parent.name);
-  if (!gateway || !servedGatewayClass({ ...instance, item: gateway })) {
-    return warnIfGatewayMissing(instance, 'spec.parentRef', parent);
-  }
+  const allowed = shared.select('listener-index', 'allowed-listeners', keyOf(parent));
+  if (!allowed) return warnIfGatewayMissing(instance, 'spec.parentRef', parent);
   const key = objectKey(instance);
   const listeners = tryReadListeners(instance, parent);
   warnAboutUnknownFields(instance);
   const valid = 'reason' in listeners ? [] : listeners;
   const rejected = checkListenerAccess(instance, 'ListenerSet', 'its listeners are not served', valid);
-  if (!isAllowed(instance, gateway, parent)) {
+  if (!allowsNamespace(instance, allowed, parent.namespace)) {
     const message = `spec.parentRef: Gateway ${keyOf(parent)} does not allow this namespace; check its allowedListeners`;
     return shared.publish('listener-set', key, { parent, rejected: { reason: 'NotAllowed', message } });
   }
@@ -51,11 +47,6 @@ export function publishListenerSetSpec(instance: ListenerSetInstance): void {
 /** The standard orders sets of one age by "namespace/name". */
 function setRank(instance: ListenerSetInstance): string {
   return rankOf(instance).replace(/ (\S+)$/, '/$1');
-}
-
-function isAllowed(instance: ListenerSetInstance, { spec }: Gateway, parent: ObjectName): boolean {
-  const { from, selector } = spec?.allowedListeners?.namespaces ?? {};
-  return allowsNamespace(instance, { from: from ?? 'None', ...(selector && { selector }) }, parent.namespace);
 }
 
 /** A fault denies only changes of the set itself, so that a stored set cannot hold back its Gateway. */

@@ -2,13 +2,13 @@ import { fail, identifier, sha256 } from 'rendergate';
 import { isName, isPort, listOf } from '../../common/fields.js';
 import type { GatewayListener } from '../../common/gateway-api.js';
 import { includesHost, parseHost } from '../../common/hostnames.js';
-import { warn } from '../../common/instance.js';
+import { type Subject, warn } from '../../common/instance.js';
 import { canSharePort, isSupported, PROTOCOL_FIX, unsupportedProtocol } from './protocols.js';
 import { readRouteKinds } from './route-kinds.js';
 import type { Listener, ListenerOwner, ListenerSpec, ObjectName, Problem } from '../types.js';
 import { listenerFilterProblem } from '../unknown-fields.js';
 
-const MAX_LISTENERS = 64;
+export const MAX_LISTENERS = 64;
 const MAX_ID_LENGTH = 120;
 
 export function isValid({ rejected, lacksCertificate }: ListenerSpec): boolean {
@@ -69,7 +69,7 @@ function readListener(
   }
   const listener: ListenerSpec = {
     name,
-    id: listenerId(instance, name),
+    id: listenerId(instance.renderSubject, name),
     socket: socketName(gateway, port),
     port,
     protocol,
@@ -111,7 +111,7 @@ export function socketName({ namespace, name }: ObjectName, port: number): strin
 }
 
 /** A ListenerSet can have the name of a Gateway. */
-function listenerId({ renderSubject: { alias, namespace, name } }: ListenerOwner, listener: string): string {
+export function listenerId({ alias, namespace, name }: Subject, listener: string): string {
   return alias === 'gateways' ? idOf(namespace, name, listener) : idOf('set', namespace, name, listener);
 }
 

@@ -4,6 +4,7 @@ import { type Instance, objectKey } from '../../common/instance.js';
 import { hostScore } from '../../features/host-ownership/reservations.js';
 import { enforcesOwnership } from '../../features/host-ownership/settings.js';
 import { keptHostsOf } from '../hosts/kept-hosts.js';
+import { plannedSource } from '../index/sources.js';
 import { isHttp, isStream } from './protocols.js';
 import { modeOf } from '../sockets/stream-sockets.js';
 import type { BoundSocket, HeldListener, StreamSocket } from '../types.js';
@@ -55,6 +56,6 @@ function socketNames(
 /** Those of the Gateway, and those of its ListenerSets that have their hostname. */
 function plannedListeners(instance: Pick<Instance, 'renderSubject' | 'shared'>): HeldListener[] {
   const key = objectKey(instance);
-  const own = instance.shared.select('gateways', 'plan', key)?.listeners ?? [];
+  const own = plannedSource(instance, instance.renderSubject).all();
   return [...own, ...instance.shared.selectValues('listener-sets', `listeners of ${key}`)];
 }
