@@ -92,13 +92,15 @@ function releaseFromFrozenFile() {
 
 /**
  * Both releases have one table of other controllers' policies. Its parts get other names here, because a name tells which
- * release a configuration extends. The modules that they import have the same exports in both.
+ * release a configuration extends. The modules that they import have the same exports in both, but the frozen
+ * `isGranted` takes the stores.
  */
 function addForeignPolicies({ spec, files }) {
   const current = (path) => readFileSync(`${root}deploy/haproxy/${path}`, 'utf8');
   for (const file of readdirSync(`${root}deploy/haproxy/${POLICIES}`).sort()) {
     const path = `${NAME}/${file.endsWith('.ts') ? 'modules' : 'templates'}/${POLICIES}-${file}`;
     files[path] = current(`${POLICIES}/${file}`)
+      .replaceAll('isGranted(instance,', 'isGranted(instance.resources,')
       .replaceAll(/from '(\.|foreign-policies)\//g, (_, from) => `from '${from === '.' ? './' : ''}${POLICIES}-`)
       .replaceAll(/from '\.\.\/\w+\//g, "from './");
     if (file.endsWith('.ts')) spec.modules[`${POLICIES}-${file.slice(0, -3)}`] = { file: path };

@@ -10488,9 +10488,7 @@ shipped-0.1/modules/foreign-policies-check.ts: |
       .flatMap((ref) => {
         const to = { group: '', kind: 'Service', namespace: ref?.namespace ?? from.namespace, name: ref?.name ?? '' };
         const isService = (ref?.group ?? '') === '' && (ref?.kind ?? to.kind) === to.kind && isName(to.namespace);
-        return isService && isGranted(instance.resources, from, to)
-          ? matchesOfService(instance, to.namespace, to.name)
-          : [];
+        return isService && isGranted(instance.resources, from, to) ? matchesOfService(instance, to.namespace, to.name) : [];
       });
     return reportAll(instance, [...matchesOf(instance, kind, rules), ...ofServices], consequence);
   }

@@ -28,7 +28,7 @@ spec:
       ownership: { by: controller, paths: ["$.spec.controller"] }
       indexBy: ["$.metadata.name"]
       review: true
-      # A chart upgrade changes these fields. Ignoring them avoids rendering every Ingress of the class again.
+      # A chart upgrade changes these fields. No template reads them.
       ignoreFields: ["$.metadata.labels", "$.metadata.generation"]
     services:
       apiVersion: v1
@@ -465,6 +465,7 @@ spec:
       group: host-claims
       kind: text
       templateFile: host-ownership/claims.eta
+      consumes: [ingress-class-settings]
       optionalConsumes: [listener-index]
       effects: [publishValue]
     host-wildcards:
@@ -519,12 +520,19 @@ spec:
       kind: text
       templateFile: backend/cluster-addresses.eta
       effects: [publishValue]
+    ingress-class-settings:
+      sources: [ingressclasses]
+      group: ingress-class-settings
+      kind: text
+      templateFile: ingress/class.eta
+      effects: [publishValue]
     ingress:
       sources: [ingresses]
       group: routing
       kind: text
       templateFile: ingress/ingress.eta
-      optionalConsumes: [host-claims, host-wildcards, node-addresses, foreign-policies]
+      consumes: [ingress-class-settings]
+      optionalConsumes: [host-claims, host-wildcards, node-addresses, foreign-policies, reference-grant]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     hosts:
       sources: [ingresses]
@@ -568,7 +576,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
       templateFile: ingress/canary/map.eta
       consumes: [routing]
-      optionalConsumes: [cluster-addresses]
+      optionalConsumes: [cluster-addresses, reference-grant]
       effects: [recordEvent, declareTraffic]
     canary-patterns:
       sources: [ingresses]
@@ -585,7 +593,7 @@ spec:
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routing]
-      optionalConsumes: [cluster-addresses]
+      optionalConsumes: [cluster-addresses, reference-grant]
       effects: [backendPlan, recordEvent, declareTraffic]
     passthrough:
       sources: [ingresses]
@@ -615,7 +623,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
       templateFile: proxy/passthrough-backends.eta
       consumes: [routing, passthrough]
-      optionalConsumes: [cluster-addresses]
+      optionalConsumes: [cluster-addresses, reference-grant]
       effects: [recordEvent, declareTraffic]
     crt-list:
       sources: [ingresses]
@@ -660,7 +668,7 @@ spec:
       group: reference-grant
       kind: text
       templateFile: gateway/reference-grant.eta
-      effects: [recordEvent]
+      effects: [publishValue, recordEvent]
     namespaces-by-label:
       sources: [namespaces]
       requires: [gatewayclasses, gateways, namespaces]
@@ -683,7 +691,7 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/gateway.eta
-      optionalConsumes: [foreign-policies]
+      optionalConsumes: [foreign-policies, reference-grant]
       effects: [publishValue, recordEvent, declareTraffic]
     listenerset:
       sources: [listenersets]
@@ -692,7 +700,7 @@ spec:
       kind: text
       templateFile: gateway/listener-sets/listener-set.eta
       consumes: [listener-index]
-      optionalConsumes: [host-claims, host-wildcards, foreign-policies]
+      optionalConsumes: [host-claims, host-wildcards, foreign-policies, reference-grant]
       effects: [publishValue, recordEvent]
     gateway-listeners:
       sources: [gateways]
@@ -750,7 +758,7 @@ spec:
       kind: text
       templateFile: routes/route.eta
       consumes: [gateways, listener-index]
-      optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies]
+      optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies, reference-grant]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     httproute-backends:
       sources: [httproutes, grpcroutes]
@@ -759,7 +767,7 @@ spec:
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routes, gateways]
-      optionalConsumes: [cluster-addresses]
+      optionalConsumes: [cluster-addresses, reference-grant]
       effects: [backendPlan, recordEvent, declareTraffic]
     # In the group of Gateways, which every route reads.
     backend-tls:
@@ -833,7 +841,7 @@ spec:
       kind: text
       templateFile: streams/route.eta
       consumes: [gateways, listener-index]
-      optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies]
+      optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies, reference-grant]
       effects: [publishValue, recordEvent, declareTraffic]
     stream-map:
       sources: [tlsroutes, tcproutes]
@@ -850,7 +858,7 @@ spec:
       kind: haproxy
       templateFile: streams/backends.eta
       consumes: [routes]
-      optionalConsumes: [cluster-addresses]
+      optionalConsumes: [cluster-addresses, reference-grant]
       effects: [backendPlan, recordEvent, declareTraffic]
     tcp-backends:
       sources: [services]
@@ -858,7 +866,7 @@ spec:
       group: tcp-backends
       kind: haproxy
       templateFile: tcp/backends.eta
-      optionalConsumes: [cluster-addresses]
+      optionalConsumes: [cluster-addresses, reference-grant]
       effects: [recordEvent, declareTraffic]
     ingress-log-names:
       sources: [ingresses]

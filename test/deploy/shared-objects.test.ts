@@ -1,7 +1,7 @@
 // Counts the instances that an edit of an object with many readers executes.
 import { beforeAll, describe, expect, it } from '@jest/globals';
 
-import { ingressClass, service, tlsSecret } from '../support/objects.js';
+import { compatibleClassNamed, ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { assertNoneQuarantined, type GatewayCluster, openCluster } from './cluster.js';
 import { backendRef, gatewayClass, httpRoute, namespaceObject, referenceGrant } from './gateway-objects.js';
 import { http, https, listenerSet, sharedGateway } from './listener-set-objects.js';
@@ -43,6 +43,11 @@ function route(kind: string, name: string, parentRef: object): object {
   return { ...httpRoute('shop', name, spec), kind };
 }
 
+const defaultClass = (annotations: object = {}): object =>
+  withMetadata(ingressClass, {
+    annotations: { 'ingressclass.kubernetes.io/is-default-class': 'true', ...annotations },
+  });
+
 const grant = (kind: string, namespace = 'shop'): object =>
   referenceGrant('infra', `${kind.toLowerCase()}-${namespace}`, { kind, namespace }, { kind: 'Service' });
 
@@ -55,7 +60,7 @@ describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j'
       const pair = await issue('shop', ['*.shop.test']);
       const objects = [
         gatewayClass,
-        ingressClass,
+        defaultClass(),
         ...PARENTS.map(({ port, make }) => make(listenersFrom(port))),
         ...KINDS.map((kind) => grant(kind)),
         ...['infra', 'shop'].flatMap((name) => [namespaceObject(name, { team: name }), ...service(name, 'web', 8001)]),
@@ -106,6 +111,8 @@ describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j'
         ['certificates', make(listenersFrom(port, 'next'))],
         ['the order of listeners', make(listeners.toReversed())],
         ['addresses', sharedGateway(listenersFrom(1000), { addresses: [{ value: '192.0.2.7' }] })],
+        ['their ReferenceGrant', withMetadata(grant('HTTPRoute'), { labels: { a: 'b' } })],
+        ['the grants for another namespace', grant('HTTPRoute', 'other')],
         ['the GatewayClass', withMetadata(gatewayClass, { annotations: { a: 'b' } })],
       ])('do not run for an edit of %s', async (_, edited) => {
         expect(await growth(edited)).toBe(0);
@@ -139,6 +146,21 @@ describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j'
       ])('do not run for a new port for all %s', async (_, added) => {
         expect(await growth(make([added, ...listeners]))).toBe(0);
       });
+    });
+  });
+
+  describe('Ingresses', () => {
+    const growth = compare((index) =>
+      ['haproxy', undefined].map((ingressClassName, at) => {
+        const name = `i${index}-${at}`;
+        return ingress('shop', name, { ingressClassName, rules: [rule(`${name}.test`, ['Prefix', '/', 'web'])] });
+      }),
+    );
+
+    it('run only for the annotations of their class that they use', async () => {
+      expect(await growth(defaultClass({ note: 'x' }))).toBe(0);
+      expect(await growth(compatibleClassNamed('other'))).toBe(0);
+      expect(await growth(defaultClass({ 'rendergate.dev/compatibility': 'ingress-nginx' }))).toBeGreaterThan(0);
     });
   });
 

@@ -530,6 +530,8 @@ spec:
         - hostOwnership
       group: host-claims
       kind: text
+      consumes:
+        - ingress-class-settings
       optionalConsumes:
         - listener-index
       effects:
@@ -635,16 +637,26 @@ spec:
       kind: text
       effects:
         - publishValue
+    ingress-class-settings:
+      sources:
+        - ingressclasses
+      group: ingress-class-settings
+      kind: text
+      effects:
+        - publishValue
     ingress:
       sources:
         - ingresses
       group: routing
       kind: text
+      consumes:
+        - ingress-class-settings
       optionalConsumes:
         - host-claims
         - host-wildcards
         - node-addresses
         - foreign-policies
+        - reference-grant
       effects:
         - publishValue
         - recordEvent
@@ -704,6 +716,7 @@ spec:
         - routing
       optionalConsumes:
         - cluster-addresses
+        - reference-grant
       effects:
         - recordEvent
         - declareTraffic
@@ -726,6 +739,7 @@ spec:
         - routing
       optionalConsumes:
         - cluster-addresses
+        - reference-grant
       effects:
         - backendPlan
         - recordEvent
@@ -767,6 +781,7 @@ spec:
         - passthrough
       optionalConsumes:
         - cluster-addresses
+        - reference-grant
       effects:
         - recordEvent
         - declareTraffic
@@ -830,6 +845,7 @@ spec:
       group: reference-grant
       kind: text
       effects:
+        - publishValue
         - recordEvent
     namespaces-by-label:
       sources:
@@ -865,6 +881,7 @@ spec:
       kind: text
       optionalConsumes:
         - foreign-policies
+        - reference-grant
       effects:
         - publishValue
         - recordEvent
@@ -884,6 +901,7 @@ spec:
         - host-claims
         - host-wildcards
         - foreign-policies
+        - reference-grant
       effects:
         - publishValue
         - recordEvent
@@ -990,6 +1008,7 @@ spec:
         - host-wildcards
         - listener-sets
         - foreign-policies
+        - reference-grant
       effects:
         - publishValue
         - recordEvent
@@ -1009,6 +1028,7 @@ spec:
         - gateways
       optionalConsumes:
         - cluster-addresses
+        - reference-grant
       effects:
         - backendPlan
         - recordEvent
@@ -1135,6 +1155,7 @@ spec:
         - host-wildcards
         - listener-sets
         - foreign-policies
+        - reference-grant
       effects:
         - publishValue
         - recordEvent
@@ -1166,6 +1187,7 @@ spec:
         - routes
       optionalConsumes:
         - cluster-addresses
+        - reference-grant
       effects:
         - backendPlan
         - recordEvent
@@ -1179,6 +1201,7 @@ spec:
       kind: haproxy
       optionalConsumes:
         - cluster-addresses
+        - reference-grant
       effects:
         - recordEvent
         - declareTraffic

@@ -119,7 +119,7 @@ function addressProblem(inspection: Inspection, from: string, address: string): 
 function followServices(inspection: Inspection, from: string, services: readonly ServiceName[]): Verdict {
   const { resources, followed } = inspection;
   const kind = { group: '', kind: 'Service' };
-  const permitted = services.find((to) => isGranted(resources, { ...kind, namespace: from }, { ...kind, ...to }));
+  const permitted = services.find((to) => isGranted(inspection, { ...kind, namespace: from }, { ...kind, ...to }));
   if (!permitted) {
     const into = services[0]?.namespace;
     return { problem: `leads into the namespace ${into}, which has no ReferenceGrant for the Services of ${from}` };

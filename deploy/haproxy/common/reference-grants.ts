@@ -1,7 +1,29 @@
+import { toJson } from 'rendergate';
 import { listOf } from './fields.js';
-import type { ObjectReference } from './gateway-api.js';
-import type { Resources } from './instance.js';
-import type { Optional } from './kubernetes.js';
+import type { ObjectReference, ReferenceGrant } from './gateway-api.js';
+import type { Instance } from './instance.js';
+
+declare module './cells.js' {
+  interface Cells {
+    'reference-grant': {
+      /** By `permissionKey`. Each permission has its own key, so a new one runs only the objects that asked for it. */
+      permission: true;
+    };
+  }
+}
+
+export function publishGrant({
+  item,
+  renderSubject,
+  shared,
+}: Pick<Instance<ReferenceGrant>, 'item' | 'renderSubject' | 'shared'>): void {
+  const { namespace } = renderSubject;
+  for (const from of listOf(item.spec?.from)) {
+    for (const to of listOf(item.spec?.to)) {
+      if (from && to) shared.publish('permission', permissionKey(from, { ...to, namespace }), true);
+    }
+  }
+}
 
 /**
  * Whether an object may refer to another. A reference across namespaces needs a ReferenceGrant in the target's namespace.
@@ -9,19 +31,22 @@ import type { Optional } from './kubernetes.js';
  * @param to The core group is ''.
  */
 export function isGranted(
-  resources: Partial<Pick<Resources, 'referencegrants'>>,
+  { shared }: Pick<Instance, 'shared'>,
   from: { group: string; kind: string; namespace: string },
   to: { group: string; kind: string; namespace: string; name: string },
 ): boolean {
   if (from.namespace === to.namespace) return true;
-  // The watch does not exist if Gateway API support is turned off.
-  return listOf(resources.referencegrants?.get(to.namespace)).some(
-    ({ spec }) =>
-      listOf(spec?.from).some((entry) => isKind(entry, from) && entry?.namespace === from.namespace) &&
-      listOf(spec?.to).some((entry) => isKind(entry, to) && (entry?.name ?? to.name) === to.name),
+  return [null, to.name].some((name) =>
+    shared.select('reference-grant', 'permission', permissionKey(from, { ...to, name })),
   );
 }
 
-function isKind(entry: Optional<ObjectReference>, { group, kind }: { group: string; kind: string }): boolean {
-  return entry?.kind === kind && (entry.group ?? '') === group;
+/** A target without a name stands for all objects of its kind. */
+function permissionKey(from: ObjectReference, to: ObjectReference): string {
+  const partsOf = ({ group, kind, namespace }: ObjectReference): unknown[] => [
+    group ?? '',
+    kind ?? null,
+    namespace ?? null,
+  ];
+  return toJson([...partsOf(from), ...partsOf(to), to.name ?? null]);
 }

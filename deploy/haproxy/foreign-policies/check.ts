@@ -45,9 +45,7 @@ export function checkRoutePolicies(given: Instance, kind: string, consequence: s
     .flatMap((ref) => {
       const to = { group: '', kind: 'Service', namespace: ref?.namespace ?? from.namespace, name: ref?.name ?? '' };
       const isService = (ref?.group ?? '') === '' && (ref?.kind ?? to.kind) === to.kind && isName(to.namespace);
-      return isService && isGranted(instance.resources, from, to)
-        ? matchesOfService(instance, to.namespace, to.name)
-        : [];
+      return isService && isGranted(instance, from, to) ? matchesOfService(instance, to.namespace, to.name) : [];
     });
   return reportAll(instance, [...matchesOf(instance, kind, rules), ...ofServices], consequence);
 }

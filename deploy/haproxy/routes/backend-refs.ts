@@ -42,7 +42,7 @@ export function resolveBackendRef(
 
 /** Ignores BackendTLSPolicies, so it is only for TLS that is passed through. */
 export function resolveServicePort(
-  { resources, renderSubject }: RouteInstance,
+  { resources, shared, renderSubject }: RouteInstance,
   ref: HttpBackendRef,
   field: string,
   unresolved: RouteProblem[],
@@ -61,7 +61,7 @@ export function resolveServicePort(
   const { namespace, name, port } = named;
   const title = `Service ${namespace === renderSubject.namespace ? name : `${namespace}/${name}`}`;
   const from = { group: GATEWAY_GROUP, kind: routeKindOf(renderSubject).kind, namespace: renderSubject.namespace };
-  if (!isGranted(resources, from, { group, kind, namespace, name })) {
+  if (!isGranted({ shared }, from, { group, kind, namespace, name })) {
     return invalid('RefNotPermitted', `${title} is not permitted`, `add a ReferenceGrant in ${namespace}`);
   }
   const service = resources.services.find(namespace, name);

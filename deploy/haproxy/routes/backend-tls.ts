@@ -77,13 +77,13 @@ export function sitesWithinCopies(
 
 /** The Service ports that the route or its filters name and may use, if a policy targets the Service. */
 function servicesWithPolicy(instance: Instance<AnyRoute>): ServiceRef[] {
-  const { item, resources, renderSubject } = instance;
+  const { item, renderSubject } = instance;
   const from = { group: GATEWAY_GROUP, kind: item.kind, namespace: renderSubject.namespace };
   const services = new Map<string, ServiceRef>();
   for (const ref of backendRefsOf(item)) {
     const service = ref && isServiceRef(ref) ? namedService(renderSubject, ref) : undefined;
     if (!service || !hasPolicy(instance, service.namespace, service.name)) continue;
-    if (!isGranted(resources, from, { group: '', kind: 'Service', ...service })) continue;
+    if (!isGranted(instance, from, { group: '', kind: 'Service', ...service })) continue;
     services.set(`${service.namespace}/${service.name} ${service.port}`, service);
   }
   return [...services.values()];

@@ -41,7 +41,7 @@ export function clientCertificateOf(instance: GatewayInstance): ClientCertificat
 }
 
 function publishSecret(instance: GatewayInstance, ref: ObjectReference): ClientCertificate {
-  const { resources, renderSubject, shared } = instance;
+  const { renderSubject, shared } = instance;
   const unusable = (message: string, reason = 'InvalidClientCertificateRef'): ClientCertificate => ({
     identity: UNUSABLE_IDENTITY,
     problem: { reason, message: `${FIELD}: ${message}` },
@@ -54,7 +54,7 @@ function publishSecret(instance: GatewayInstance, ref: ObjectReference): ClientC
   if (!isName(namespace) || !isName(name)) return unusable('has no valid namespace and name; name a TLS Secret');
   const secret = `${namespace}/${name}`;
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: renderSubject.namespace };
-  if (!isGranted(resources, from, { group, kind, namespace, name })) {
+  if (!isGranted(instance, from, { group, kind, namespace, name })) {
     return unusable(`no ReferenceGrant allows Secret ${secret}; add one in ${namespace}`, 'RefNotPermitted');
   }
   const { pem, source, problem = 'has no tls.crt and tls.key', fix } = readClientCertificate(instance, name, namespace);

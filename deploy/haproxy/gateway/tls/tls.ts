@@ -96,7 +96,7 @@ function readCertificate(instance: ListenerOwner, ref: Optional<ObjectReference>
  * @param invalid For any other reference.
  */
 export function resolveReference(
-  { resources, renderSubject }: ListenerOwner,
+  { shared, renderSubject }: ListenerOwner,
   ref: ObjectReference,
   kinds: string[],
   invalid: Omit<Problem, 'message'>,
@@ -108,7 +108,7 @@ export function resolveReference(
   }
   const ownKind = renderSubject.alias === 'gateways' ? 'Gateway' : 'ListenerSet';
   const from = { group: GATEWAY_GROUP, kind: ownKind, namespace: renderSubject.namespace };
-  if (!isGranted(resources, from, { group, kind, namespace, name })) {
+  if (!isGranted({ shared }, from, { group, kind, namespace, name })) {
     return {
       reason: 'RefNotPermitted',
       message: `no ReferenceGrant allows ${kind} ${namespace}/${name}; add one in ${namespace}`,

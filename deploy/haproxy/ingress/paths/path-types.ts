@@ -2,10 +2,9 @@
 import { fail } from 'rendergate';
 import { quote } from '../../common/fields.js';
 import { warn } from '../../common/instance.js';
+import { IMPLEMENTATION_SPECIFIC } from '../../values/prefixes.js';
 import { servedClass } from '../class.js';
 import type { IngressInstance, PathRule } from '../types.js';
-
-const IMPLEMENTATION_SPECIFIC = 'rendergate.dev/implementation-specific';
 
 export interface PathMatching {
   /** As in NGINX, the path /docs/ does not match /docs. */
@@ -16,7 +15,7 @@ export interface PathMatching {
 
 /** @param nginx Whether the class opts in to ingress-nginx compatibility. */
 export function pathMatchingOf(instance: IngressInstance, nginx = false): PathMatching {
-  const value = nginx ? servedClass(instance)?.metadata.annotations?.[IMPLEMENTATION_SPECIFIC] : undefined;
+  const value = nginx ? servedClass(instance)?.implementationSpecific : undefined;
   const stringPrefixes = value === 'string-prefix';
   if (value && !stringPrefixes) {
     const message = `its class has ${IMPLEMENTATION_SPECIFIC}: ${quote(value)}; expected "string-prefix"`;

@@ -28,11 +28,11 @@ function clientPolicyOf(instance: IngressInstance, settings: Settings): ClientPo
 }
 
 /** A Secret in another namespace must be shared by the operator or by a ReferenceGrant. */
-function mayUseSecret({ extraContext, renderSubject, resources }: IngressInstance, secret: string): boolean {
+function mayUseSecret({ extraContext, renderSubject, shared }: IngressInstance, secret: string): boolean {
   const [namespace = '', name = ''] = secret.split('/');
   if (listOf(extraContext.sharedClientCas).some((one) => [secret, `${namespace}/*`, '*'].includes(one))) return true;
   const from = { group: 'networking.k8s.io', kind: 'Ingress', namespace: renderSubject.namespace };
-  return isGranted(resources, from, { group: '', kind: 'Secret', namespace, name });
+  return isGranted({ shared }, from, { group: '', kind: 'Secret', namespace, name });
 }
 
 function isRequested({ authTlsSecret, authTlsVerifyClient, authTlsMatchCn }: Settings): boolean {
