@@ -3,7 +3,14 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { compatibleClassNamed, ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { assertNoneQuarantined, type GatewayCluster, openCluster } from './cluster.js';
-import { backendRef, gatewayClass, httpRoute, namespaceObject, referenceGrant } from './gateway-objects.js';
+import {
+  backendRef,
+  GATEWAY_GROUP,
+  gatewayClass,
+  httpRoute,
+  namespaceObject,
+  referenceGrant,
+} from './gateway-objects.js';
 import { http, https, listenerSet, sharedGateway } from './listener-set-objects.js';
 import { issue } from './tls-objects.js';
 
@@ -51,6 +58,11 @@ const defaultClass = (annotations: object = {}): object =>
 const grant = (kind: string, namespace = 'shop'): object =>
   referenceGrant('infra', `${kind.toLowerCase()}-${namespace}`, { kind, namespace }, { kind: 'Service' });
 
+function repeatingGrant(): object {
+  const from = { group: GATEWAY_GROUP, kind: 'HTTPRoute', namespace: 'shop' };
+  return { ...grant('HTTPRoute', 'again'), spec: { from: [from, from], to: [{ group: '', kind: 'Service' }] } };
+}
+
 describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j', (settings) => {
   /** Opens a cluster with few readers and one with many. Returns how many more instances a review executes in the latter. */
   function compare(readers: (index: number) => object[]): (edited: object) => Promise<number> {
@@ -73,7 +85,7 @@ describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j'
           gateway,
         });
       few = await open(2);
-      many = await open(12);
+      many = await open(6);
       assertNoneQuarantined(many);
     });
     return async (edited) => {
@@ -112,6 +124,7 @@ describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j'
         ['the order of listeners', make(listeners.toReversed())],
         ['addresses', sharedGateway(listenersFrom(1000), { addresses: [{ value: '192.0.2.7' }] })],
         ['their ReferenceGrant', withMetadata(grant('HTTPRoute'), { labels: { a: 'b' } })],
+        ['a grant that repeats their permission', repeatingGrant()],
         ['the grants for another namespace', grant('HTTPRoute', 'other')],
         ['the GatewayClass', withMetadata(gatewayClass, { annotations: { a: 'b' } })],
       ])('do not run for an edit of %s', async (_, edited) => {

@@ -103,7 +103,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   {
     what: 'access: addresses: an IPv6 range admits IPv4 clients',
     file: `${SHIPPED}/common/ip-address.ts`,
-    find: 'return includesIpv4 ?',
+    find: 'return includesMappedIpv4(network) ?',
     replace: 'return false ?',
     message: /excluded by source ranges/,
   },

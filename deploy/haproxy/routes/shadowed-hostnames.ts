@@ -1,6 +1,6 @@
 import { includesHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
-import { listenersForHost } from '../gateway/index/lookup.js';
+import { listenersForHosts } from '../gateway/index/lookup.js';
 import type { Listener } from '../gateway/types.js';
 import type { RouteInstance, RouteParent, RouteSite } from './types.js';
 
@@ -10,11 +10,15 @@ export function warnOfShadowedHostnames(instance: RouteInstance, parents: RouteP
   const reported = new Set<string>();
   for (const { field, listeners, source } of parents) {
     const byId = new Map(listeners.map((one) => [one.id, one]));
-    for (const { listener, hostname } of sites) {
+    const contested = sites.flatMap(({ listener, hostname }) => {
       const own = byId.get(listener);
       // No other listener is more specific for a listener's own hostname.
-      if (!own || hostname === (own.hostname ?? '*') || reported.has(hostname)) continue;
-      const taker = selectedListener(listenersForHost(instance, source, own.port, hostname), own, hostname);
+      return own && hostname !== (own.hostname ?? '*') ? { own, port: own.port, hostname } : [];
+    });
+    const rivals = listenersForHosts(instance, source, contested);
+    for (const { own, hostname } of contested) {
+      if (reported.has(hostname)) continue;
+      const taker = selectedListener(rivals, own, hostname);
       if (served.has(`${taker.id} ${hostname}`)) continue;
       reported.add(hostname);
       const effect = `requests for ${hostname} on port ${own.port} go to listener ${taker.name}, not to this route`;

@@ -9,8 +9,8 @@ import { allowsNamespace } from '../parent-gateway.js';
 import type { Listener } from '../types.js';
 import { ANY, indexOf, keysOfHost, keysOfQuery } from './keys.js';
 
-/** For a route with more hostnames, recording the lookups would cost more than it saves. */
-const MAX_HOSTNAMES = 64;
+/** Each lookup stays in the render graph. A route that would need more reads all listeners instead. */
+const MAX_LOOKUPS = 128;
 
 type Indexed = Pick<Listener, 'name' | 'port' | 'hostname' | 'kinds' | 'namespaces'>;
 
@@ -40,7 +40,7 @@ export function listenersForRoute<L extends Indexed>(
   const { kind } = routeKindOf(instance.renderSubject);
   const { namespace } = instance.renderSubject;
   const candidates =
-    hostnames.length > MAX_HOSTNAMES
+    hostnames.length > MAX_LOOKUPS
       ? source.all()
       : lookUp(instance, source, keysOfQuery({ port: isPort(port) ? port : ANY, kind, namespace, hostnames }));
   const accepting = candidates
@@ -51,14 +51,14 @@ export function listenersForRoute<L extends Indexed>(
   return sortBy(accepting, ({ name }) => name).sort((a, b) => a.port - b.port);
 }
 
-/** Includes every listener of the port that has a hostname which includes this one. */
-export function listenersForHost<L extends Indexed>(
+/** Includes every listener that is on one of these ports, with a hostname which includes the one that is given for it. */
+export function listenersForHosts<L extends Indexed>(
   instance: Instance,
   source: ListenerSource<L>,
-  port: number,
-  hostname: string,
+  hosts: { port: number; hostname: string }[],
 ): L[] {
-  return lookUp(instance, source, keysOfHost(port, hostname));
+  if (hosts.length > MAX_LOOKUPS) return source.all();
+  return lookUp(instance, source, unique(hosts.flatMap(({ port, hostname }) => keysOfHost(port, hostname))));
 }
 
 export function hasIndex({ shared }: Instance, parent: Subject): boolean {
@@ -66,7 +66,7 @@ export function hasIndex({ shared }: Instance, parent: Subject): boolean {
 }
 
 function lookUp<L extends Indexed>(instance: Instance, source: ListenerSource<L>, keys: string[]): L[] {
-  if (!hasIndex(instance, source.parent)) return source.all();
+  if (keys.length > MAX_LOOKUPS || !hasIndex(instance, source.parent)) return source.all();
   const cell = indexOf(source.parent);
   const ids = keys.flatMap((key) => instance.shared.select('listener-index', cell, key) ?? []);
   return unique(ids).flatMap((id) => source.byId(id) ?? []);
