@@ -10,7 +10,7 @@ import { answerReview, recordOf } from './answer.js';
 import { Backlog } from './backlog.js';
 import { BadObjects } from './bad-objects.js';
 import { CheckBatcher } from './check-batcher.js';
-import { type Attempt, ContinuedReviews, KEPT_MS } from './continued-reviews.js';
+import { type Attempt, ContinuedReviews, KEPT_MS, type VerdictNeed } from './continued-reviews.js';
 import { budgetOf } from './deadline.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { type Decision, denied, type Judgement, unjudged, withoutWork } from './decision.js';
@@ -162,13 +162,20 @@ export class Admission {
     const maxMs = isDeletion ? config.admission.renderTimeoutMs + FAIL_OPEN_WAIT_MS : Infinity;
     const deadline = call.receivedAt + Math.min(this.#budget(call), maxMs);
     const { user } = request;
-    const willRetry = call.failsOpen !== true && !isDeletion && config.admission.mode === 'enforce';
-    const withDelay = willRetry ? this.#retryDelays.open(user, label) : undefined;
+    const need = this.#verdictNeed(scope.change, call);
+    const withDelay = need === 'required' ? this.#retryDelays.open(user, label) : undefined;
     const asked = { reviewed: scope.change, user, deadline, receivedAt: call.receivedAt, signal: call.signal };
-    const judgement = await this.#continued.judge(asked, willRetry);
+    const judgement = await this.#continued.judge(asked, need);
     const isCold = ['late', 'overload', 'backlog'].includes(judgement.decision.reason) && host.rendersCold;
     const decision = isCold ? this.#whyCold() : judgement.decision;
     return { label, judgement: { ...judgement, decision: withDelay?.(decision) ?? decision } };
+  }
+
+  #verdictNeed({ operation, dying }: ReviewedChange, { failsOpen }: ReviewHttpCall): VerdictNeed {
+    if (this.options.config.admission.mode === 'warn') return 'optional';
+    if (failsOpen !== true) return 'required';
+    // These are never denied.
+    return operation === 'DELETE' || dying ? 'optional' : 'wanted';
   }
 
   #budget({ timeout }: ReviewHttpCall): number {

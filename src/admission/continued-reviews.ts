@@ -14,12 +14,16 @@ export interface Attempt {
   readonly judgement: Promise<Judgement>;
 }
 
+/** What a change needs of a verdict. With `wanted`, it is admitted without one in the end. With `optional`, at its first deadline. */
+export type VerdictNeed = 'required' | 'wanted' | 'optional';
+
 interface Kept {
   readonly request: ReviewRequest;
   readonly digest: string;
   readonly expiry: NodeJS.Timeout;
   attempt: Attempt;
-  attempts: number;
+  /** The requests for it so far. */
+  tries: number;
   /** What the previous attempt came to after its client had been answered. */
   previous?: Decision;
   /** When the last request for it was answered. Infinity while one is open. */
@@ -28,12 +32,16 @@ interface Kept {
 
 /** Each can hold a render of most of the cluster in memory. */
 const MAX_USERS = 4;
-/** Twice the tries of client-go. Each attempt keeps its renders. */
-const MAX_ATTEMPTS = 22;
+/** Each try keeps its renders. client-go makes eleven, so a change that needs no verdict is admitted before its client gives up. */
+const MAX_TRIES = { required: 22, wanted: 6 };
 /** Without a retry for this long, a review makes room for another. */
 const ABANDONED_MS = 5_000;
 /** Without a retry for this long, a review is dropped. */
 export const KEPT_MS = 120_000;
+
+const GIVEN_UP = withoutWork(
+  unjudged('late', unjudgedMessage('this review did not end within its retries', 'give rendergate more CPU'), 504),
+);
 
 /**
  * Lets one review of each user go on after its deadline, because a retry that started again would miss it again. The retry does
@@ -48,33 +56,38 @@ export class ContinuedReviews {
     private readonly start: (request: ReviewRequest, progress: ReviewProgress) => Attempt,
   ) {}
 
-  /** Answers by the request's deadline. `willRetry` is false if the change is admitted without a verdict too. */
-  async judge(request: ReviewRequest, willRetry: boolean): Promise<Judgement> {
-    const kept = willRetry ? this.#keptFor(request) : undefined;
-    if (kept === undefined) return this.#judgeAnew(request, willRetry);
+  /** Answers by the request's deadline. */
+  async judge(request: ReviewRequest, need: VerdictNeed): Promise<Judgement> {
+    const kept = this.#keptFor(request);
+    if (kept === undefined || need === 'optional') return this.#judgeAnew(request, need);
     kept.askedAt = Infinity;
     kept.expiry.refresh();
     const judgement = await this.#resume(request, kept);
     kept.askedAt = performance.now();
-    if (judgement.decision.kind !== 'unjudged' || kept.attempts >= MAX_ATTEMPTS) this.#drop(kept);
-    return judgement;
+    const { kind, reason } = judgement.decision;
+    const willRetry = need === 'required' ? kind === 'unjudged' : reason === 'continuing';
+    if (willRetry && ++kept.tries < MAX_TRIES[need]) return judgement;
+    this.#drop(kept);
+    return reason === 'continuing' ? GIVEN_UP : judgement;
   }
 
   close(): void {
     for (const kept of this.#kept.values()) this.#drop(kept);
   }
 
-  async #judgeAnew(request: ReviewRequest, willRetry: boolean): Promise<Judgement> {
+  async #judgeAnew(request: ReviewRequest, need: VerdictNeed): Promise<Judgement> {
     const progress = new ReviewProgress(this.host.openHandles());
     const attempt = this.start(request, progress);
-    const keep = (): boolean => willRetry && !request.signal.aborted && this.#keep(request, attempt);
+    const keep = (): boolean => need !== 'optional' && !request.signal.aborted && this.#keep(request, attempt);
     if (!(await endsInTime(request, attempt.judgement))) {
       if (progress.isCostly && keep()) return continuing(attempt);
       attempt.place.leave();
     }
     const judgement = await attempt.judgement;
     const { kind, reason } = judgement.decision;
-    const isWorthKeeping = kind === 'unjudged' && (progress.isLong || reason === 'checker-aborted');
+    const wasCheckStopped = reason === 'checker-aborted';
+    if (wasCheckStopped && progress.isLong && keep()) return continuing(attempt);
+    const isWorthKeeping = need === 'required' && kind === 'unjudged' && (progress.isLong || wasCheckStopped);
     if (!isWorthKeeping || !keep()) progress.handles.close();
     return judgement;
   }
@@ -84,7 +97,6 @@ export class ContinuedReviews {
     if (!(await endsInTime(request, judgement))) return continuing(kept.attempt, kept.previous);
     if (place.isAnswered) kept.previous = (await judgement).decision;
     kept.attempt = this.start(request, place.progress);
-    kept.attempts++;
     const isInTime = await endsInTime(request, kept.attempt.judgement);
     return isInTime ? kept.attempt.judgement : continuing(kept.attempt, kept.previous);
   }
@@ -110,7 +122,7 @@ export class ContinuedReviews {
     }
     const digest = contentDigest(request.reviewed.change);
     const expiry = setTimeout(() => this.#drop(kept), KEPT_MS).unref();
-    const kept: Kept = { request, digest, expiry, attempt, attempts: 1, askedAt: performance.now() };
+    const kept: Kept = { request, digest, expiry, attempt, tries: 1, askedAt: performance.now() };
     this.#kept.set(request.user, kept);
     attempt.place.progress.hasMissedDeadline = true;
     return true;

@@ -138,6 +138,16 @@ describe('a check that takes longer than the deadline', () => {
     expect(reviewChecks(checker).map(({ isSlow }) => isSlow)).toEqual([undefined, true, undefined]);
   });
 
+  it('holds back a change that an outage would admit for five retries only, and a deletion for none', async () => {
+    holdChecksOf(await open(), 'global');
+    const posting = { ...HURRIED, failsOpen: true };
+    const created = await untilJudged(() => tryCreate('global', { line: 'tuned' }, posting));
+    expect(created).toMatchObject({ allowed: true, reason: 'unchecked-late', tries: 6 });
+    await world.store(site('global', { line: 'tuned' }));
+    expect(await post(world, 'global', {}, { ...posting, operation: 'DELETE' })).toMatchObject({ allowed: true });
+    expect(world.runtime.admission.queueLength).toBe(0);
+  });
+
   it('is stopped, and its render released, when the user sends another version of the object', async () => {
     const checker = await open();
     holdChecksOf(checker, 'tuned');

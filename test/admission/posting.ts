@@ -23,6 +23,7 @@ export interface Posting {
   /** Before an UPDATE; the same as after it, if not given. */
   readonly oldSpec?: object;
   readonly dryRun?: boolean;
+  readonly failsOpen?: boolean;
   readonly user?: string;
   readonly timeout?: string;
   readonly signal?: AbortSignal;
@@ -51,6 +52,7 @@ export async function postRequest(world: World, request: Fields, posting: Postin
   const { status, body } = await world.runtime.admission.handle({
     body: JSON.stringify(review),
     timeout: posting.timeout,
+    failsOpen: posting.failsOpen,
     receivedAt: performance.now(),
     signal: posting.signal ?? new AbortController().signal,
   });
