@@ -5,7 +5,7 @@ export interface ReviewCall {
   readonly body: string;
   /** Value of `?timeout=` as sent, or undefined. */
   readonly timeout: string | undefined;
-  /** The `performance.now()` time at which the headers arrived. Deadlines count from here. */
+  /** The `performance.now()` time at which the headers arrived, less the wait for a connection. Deadlines count from here. */
   readonly receivedAt: number;
   /** Aborted when the caller's connection goes away. */
   readonly signal: AbortSignal;

@@ -30,7 +30,7 @@ export interface AppOptions {
   readonly validate?: {
     readonly review: ReviewHandler;
     readonly maxBodyBytes: number;
-    /** The `performance.now()` time at which the request's headers arrived. */
+    /** The `performance.now()` time at which the request's headers arrived, less the wait for a connection. */
     receivedAt(req: IncomingMessage): number;
     /** Undefined if the caller is allowed. */
     refusal?(req: IncomingMessage): CallerRefusal | undefined;

@@ -10,6 +10,7 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls';
 
 import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
 import { CallerGate, type ClientCheck } from './client-certificates.js';
+import { ConnectionDelays } from './connection-delays.js';
 import { handleConnectionErrors } from './connection-errors.js';
 import type { HealthCheck, ReviewHandler } from './contract.js';
 import { createDrain } from './drain.js';
@@ -64,6 +65,8 @@ export interface RunningServer {
  */
 const TIMEOUTS: ServerTimeouts = { keepAliveMs: 125_000, headersMs: 20_000, requestMs: 30_000 };
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** The most that Linux allows by default. With Node's 511, the connections of a burst would wait for a repeated SYN. */
+const LISTEN_BACKLOG = 4_096;
 /** How long a client has to close its connection after `Drain.closeIdle`. */
 const LINGER_MS = 100;
 
@@ -144,6 +147,7 @@ interface MainListener extends Listener<HttpsServer> {
 
 function createMainServer(options: ServerOptions, drain: Drain): MainListener {
   const arrivals = new WeakMap<IncomingMessage, number>();
+  const delays = new ConnectionDelays();
   const { clients } = options;
   const gate = clients === undefined ? undefined : new CallerGate(clients.names, HANDSHAKE_TIMEOUT_MS);
   const app = createApp({
@@ -162,7 +166,7 @@ function createMainServer(options: ServerOptions, drain: Drain): MainListener {
   const onRequest = (req: IncomingMessage, res: ServerResponse): void => {
     // `Drain.closeIdle` has already told the client to send this request again.
     if (req.socket.writableEnded) return void req.resume();
-    arrivals.set(req, performance.now());
+    arrivals.set(req, performance.now() - delays.delayMs(req.socket));
     if (gate?.isStale(req.socket) === true) res.setHeader('Connection', 'close');
     drain.track(res);
     app(req, res);
@@ -176,7 +180,9 @@ function createMainServer(options: ServerOptions, drain: Drain): MainListener {
     requestCert: gate !== undefined,
     rejectUnauthorized: false,
   });
+  server.on('connection', (socket: Socket) => delays.accepted(socket));
   server.on('secureConnection', (socket) => {
+    delays.secured(socket);
     gate?.connected(socket);
     drain.trackConnection(socket);
   });
@@ -230,11 +236,13 @@ function setContext(server: HttpsServer, secrets: Secrets): void {
 }
 
 async function listen(server: HttpServer, host: string | undefined, port: number): Promise<number> {
-  await once(server.listen({ host, port }), 'listening').catch((cause: NodeJS.ErrnoException) => {
-    const why = cause.code === 'EADDRINUSE' ? 'the port is in use' : cause.message;
-    const message = `cannot listen on ${host ?? 'any address'} port ${port}: ${why}; nothing is served; choose another address or stop the process that uses it`;
-    throw new Error(message, { cause });
-  });
+  await once(server.listen({ host, port, backlog: LISTEN_BACKLOG }), 'listening').catch(
+    (cause: NodeJS.ErrnoException) => {
+      const why = cause.code === 'EADDRINUSE' ? 'the port is in use' : cause.message;
+      const message = `cannot listen on ${host ?? 'any address'} port ${port}: ${why}; nothing is served; choose another address or stop the process that uses it`;
+      throw new Error(message, { cause });
+    },
+  );
   return (server.address() as AddressInfo).port;
 }
 
