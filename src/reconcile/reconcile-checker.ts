@@ -71,7 +71,8 @@ export class ReconcileChecker implements Checker {
     this.#warned = true;
     this.options.log.warn(
       {
-        effect: 'the check continues, and nothing is published until it ends; reviews that need as long take several retries',
+        effect:
+          'the check continues, and nothing is published until it ends; reviews that need as long take several retries',
         fix: 'give the checker more CPU; if the check never ends, run check.command by hand',
       },
       'the first check takes longer than check.timeout',

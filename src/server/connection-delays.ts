@@ -15,7 +15,7 @@ const MAX_ENTRIES = 8_192;
 export class ConnectionDelays {
   readonly #acceptedAt = new Map<string, number>();
   /** By address, so that a slow client shortens only its own reviews. */
-  readonly #slowest = new Map<string | undefined, { readonly delayMs: number; readonly until: number }>();
+  readonly #slowest = new Map<string, { readonly delayMs: number; readonly until: number }>();
 
   constructor(private readonly now: () => number = () => performance.now()) {}
 
@@ -29,11 +29,11 @@ export class ConnectionDelays {
     const delayMs = Math.min(now - (this.#acceptedAt.get(keyOf(peer)) ?? now), MAX_DELAY_MS);
     this.#acceptedAt.delete(keyOf(peer));
     if (delayMs >= this.delayMs(peer))
-      setLast(this.#slowest, peer.remoteAddress, { delayMs, until: now + delayMs }, MAX_ENTRIES);
+      setLast(this.#slowest, peer.remoteAddress ?? '', { delayMs, until: now + delayMs }, MAX_ENTRIES);
   }
 
   /** How long ago a request that arrives now may have been sent. */
-  delayMs({ remoteAddress }: Peer): number {
+  delayMs({ remoteAddress = '' }: Peer): number {
     const slowest = this.#slowest.get(remoteAddress);
     return slowest !== undefined && this.now() <= slowest.until ? slowest.delayMs : 0;
   }

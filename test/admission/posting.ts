@@ -52,7 +52,7 @@ export async function postRequest(world: World, request: Fields, posting: Postin
   const { status, body } = await world.runtime.admission.handle({
     body: JSON.stringify(review),
     timeout: posting.timeout,
-    failsOpen: posting.failsOpen,
+    failsOpen: posting.failsOpen === true,
     receivedAt: performance.now(),
     signal: posting.signal ?? new AbortController().signal,
   });

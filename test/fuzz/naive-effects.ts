@@ -1,7 +1,6 @@
 import { type Candidate, NaivePlan } from './naive-plan.js';
 import type { WrittenFile } from './naive-files.js';
 import { byTuple, type NaiveResult, type NaiveWorld, type Winner } from './naive-world.js';
-import type { Edit } from './naive-changes.js';
 import type { Place } from './world.js';
 
 type Owned = Pick<Winner, 'owner'>;
