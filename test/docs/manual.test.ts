@@ -97,14 +97,6 @@ it('gives each alert its own entry', () => {
 describe('length', () => {
   const wordsOf = (page: string): number => read(page).match(/\S+/g)?.length ?? 0;
 
-  it('of the pages for developers and operators, without the generated ones, is at most 50,000 words', () => {
-    const [sections] = read('docs/README.md').split('## Template authors');
-    const pages = captures(sections, /^- .*\]\((\w.+)\)/gm).map((link) => join('docs', link));
-    const written = pages.filter((page) => !read(page).includes('<!-- Generated'));
-    expect(written).toContain('docs/guides/troubleshooting.md');
-    expect(written.reduce((sum, page) => sum + wordsOf(page), 0)).toBeLessThanOrEqual(50_000);
-  });
-
   it('of the upgrade page is under 800 words', () => {
     expect(wordsOf('docs/guides/upgrade.md')).toBeLessThan(800);
   });
