@@ -169,21 +169,19 @@ describe('shared checks', () => {
 const REFERENCES = [
   ['HAProxy', 'haproxy.cfg', 'backend b', 'backend a\n  server s 127.0.0.1:80 track b/s'],
   ["HAProxy's shared sections", 'haproxy.cfg', 'resolvers b', 'defaults\n  default-server resolvers b'],
-  ['raw lines', 'haproxy.cfg', 'backend b', 'http-request deny if { nbsrv(b) eq 0 }'],
   ['another program', 'out.txt', 'upstream b', 'proxy_pass b'],
 ];
 
 describe('a write that is valid only with another change', () => {
   const send = (line, dryRun) => () => post(world, line, { line }, { dryRun });
 
-  async function open(name, file, defining, referring) {
+  async function open(_, file, defining, referring) {
     const checker = new GatedChecker(async (request) => {
       const [{ text }] = await request.files();
       const findings = [{ severity: 'alert', mentions: [], text: 'unknown name' }];
       return text.includes(referring) && !text.startsWith(defining) ? { kind: 'refused', findings } : PASSED;
     });
-    const raw = `backend a\n<%~ rawLines('spec.line', '${referring}') %>`;
-    const lines = { defining, referring: name === 'raw lines' ? raw : referring, first: 'backend first' };
+    const lines = { defining, referring, first: 'backend first' };
     const branches = Object.entries(lines).map(
       ([name, text]) => `<% if (item.spec.line === '${name}') { %>\n${text}\n<% } %>\n`,
     );

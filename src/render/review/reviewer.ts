@@ -20,7 +20,7 @@ import { warningsOf } from './review-warnings.js';
 import { RenderSession } from '../session/render-session.js';
 import { RenderPaused } from '../stages/instance-runner.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
-import { mayReferToLedger, readsLedger } from './ledger-dependence.js';
+import { readsLedger } from './ledger-dependence.js';
 import { canRebase, rebase } from './rebase.js';
 import { compareServedTraffic } from '../traffic/compare.js';
 import { shadowWarnings } from '../traffic/shadowed-routes.js';
@@ -37,7 +37,6 @@ interface Reviewed extends ReviewedSession {
   readonly digest: string;
   readonly unchanged: boolean;
   readonly needsCheck: boolean;
-  readonly refersToLedger: boolean;
   readonly trafficWarnings: readonly string[];
 }
 
@@ -236,7 +235,6 @@ export class Reviewer {
     return {
       ...{ session, parent, base, outputs, unchanged, needsCheck },
       digest: outputsDigest(outputs),
-      refersToLedger: needsCheck && mayReferToLedger(this.renderer, review, outputs),
       trafficWarnings: [...trafficWarnings(config, traffic), ...shadowed],
     };
   }
@@ -311,6 +309,8 @@ export class Reviewer {
     const { body, stored, includesLedger, raw, stats } = review;
     const { session, parent, base, outputs, digest, unchanged, needsCheck } = done;
     const isOrdinary = body.leaveOut === undefined && body.backlog !== 'alone' && review.handle === undefined;
+    // In the files of another program, any text may refer to any other.
+    const isOpaque = !outputs.has(MAIN_FILE);
     const includesBacklog = stored !== base;
     const checked = { outputs, hasRawLines: raw, includesLedger: includesLedger || includesBacklog };
     const render = this.renderer.renders.keep({ ...checked, ...readsOf(session) });
@@ -323,9 +323,9 @@ export class Reviewer {
       digest,
       executed: session.executedKeys.length,
       warnings: [...done.trafficWarnings, ...warningsOf(session, body.change)],
-      shareable: isOrdinary && !raw && outputs.has(MAIN_FILE) && isSmall(session),
+      shareable: isOrdinary && !raw && !isOpaque && isSmall(session),
       access: accessOf(session),
-      dependsOnLedger: done.refersToLedger || readsLedger(session, review),
+      dependsOnLedger: (isOpaque && needsCheck && includesLedger) || readsLedger(session, review),
       ...stats(),
     };
   }
