@@ -5,6 +5,7 @@ import { atMost, type Row } from './table.js';
  * docs/reference/performance.md gives the figures and their causes.
  */
 export const GUARDS: Readonly<Record<string, number>> = {
+  'clients-namespaces-other-to-idle': 5,
   'instructions-ingress': 2.05,
   'instructions-compatible': 2.43,
   'start-300-to-0.3': 0.95,
