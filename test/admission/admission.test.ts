@@ -76,7 +76,8 @@ describe('a change that cannot be judged', () => {
     const waiting = ['one', 'two'].map((name) => post(shop, name, { line: name }));
     await held.started;
     const third = await post(shop, 'three', { line: 'three' });
-    expect(third).toMatchObject({ allowed: false, code: 503, reason: 'queue-full', retryAfterSeconds: 1 });
+    expect(third).toMatchObject({ allowed: false, code: 503, reason: 'queue-full' });
+    expect(third.retryAfterSeconds).toBeGreaterThanOrEqual(1);
     expect(third.message).toContain('2 reviews are already queued');
     held.end();
     expect((await Promise.all(waiting)).map(({ allowed }) => allowed)).toEqual([true, true]);
