@@ -8,6 +8,8 @@ export interface ZonePolicy {
   key: string;
   /** Unset if the object has its own number. */
   retries: number | undefined;
+  /** Nobody has chosen an algorithm. HAProxy's default can be `random`, with which every retry may go to the failed zone. */
+  setsRoundRobin: boolean;
 }
 
 declare module '../../backend/model.js' {

@@ -44,7 +44,11 @@ export function zonePolicyOf(
   // The attempt in the own zone comes before those that the backend would make anyway.
   const retries = Number(/^retries (\d+)/m.exec(defaultLines)?.[1] ?? DEFAULT_RETRIES) + 1;
   const hasOwnRetries = policy.retries !== undefined || /^\s*retries /m.test(ownLines) || retries === 1;
-  return { key: portKey({ namespace, name }, number), retries: hasOwnRetries ? undefined : retries };
+  return {
+    key: portKey({ namespace, name }, number),
+    retries: hasOwnRetries ? undefined : retries,
+    setsRoundRobin: !/^\s*balance /m.test(`${defaultLines}\n${ownLines}`),
+  };
 }
 
 /** For backends that forward whole connections. */
