@@ -280,7 +280,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'an owner sees what others have derived',
     file: 'render/stages/owner-io.js',
-    find: 'this.plan.derivable.has(alias) ? rawAlias(alias) : alias',
+    find: 'storedAlias(this.plan.derivable, alias)',
     replace: 'alias',
     seed: 1011,
   },

@@ -16,7 +16,7 @@ import { OutputIo, splitAtMarks } from './output-io.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import { type InstanceResult, writtenBy } from '../stages/instance-result.js';
 import type { RenderFault } from '../protocol/render-fault.js';
-import { type InstanceId, objectLabel, parseInstanceKey, rawAlias } from '../protocol/keys.js';
+import { type InstanceId, objectLabel, parseInstanceKey, storedAlias } from '../protocol/keys.js';
 import { RenderSuspended } from '../protocol/need.js';
 import { fileOwner, type LineOwner, lineOwner, type Outputs, type OutputTree } from './output-tree.js';
 import type { BlamedRef, TracedFault } from '../protocol/messages.js';
@@ -87,7 +87,7 @@ export function blamedRef(
   { source: alias, namespace, name }: InstanceId,
 ): BlamedRef {
   // If its derivation failed, only the stored object exists.
-  const stored = render.snapshot(derivable.has(alias) ? rawAlias(alias) : alias);
+  const stored = render.snapshot(storedAlias(derivable, alias));
   return { alias, namespace, name, uid: uidOf(stored.find(namespace, name)) };
 }
 

@@ -79,6 +79,9 @@ const RAW = 'raw ';
  * clash, because no alias contains a space.
  */
 export const rawAlias = (alias: string): string => RAW + alias;
+/** The alias of the objects as they are stored. */
+export const storedAlias = (derivable: ReadonlySet<string>, alias: string): string =>
+  derivable.has(alias) ? rawAlias(alias) : alias;
 const isRaw = (alias: string): boolean => alias.startsWith(RAW);
 /** The inverse of `rawAlias`. */
 export const aliasOf = (alias: string): string => (isRaw(alias) ? alias.slice(RAW.length) : alias);

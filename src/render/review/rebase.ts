@@ -2,7 +2,7 @@ import type { StoredObject } from '../../store/canonical.js';
 import { sameHttpContent } from '../../store/http-store.js';
 import { type ObjectEdit, sameContent } from '../../store/object-store.js';
 import { changedKeys, type ObjectSnapshot, SEPARATOR } from '../../store/snapshot.js';
-import { rawAlias, refKey } from '../protocol/keys.js';
+import { storedAlias, refKey } from '../protocol/keys.js';
 import type { ObjectChange } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
 import { type RenderState, storedIn } from '../session/render-state.js';
@@ -34,7 +34,7 @@ export function rebase(
   const repeated = new Set<ObjectChange>();
   session.moveTo(parent);
   for (const { alias } of plan.config.watchedResources) {
-    const side = plan.derivable.has(alias) ? rawAlias(alias) : alias;
+    const side = storedAlias(plan.derivable, alias);
     const [rendered, current] = [session.snapshot(side), parent.snapshots.get(side)];
     if (current === undefined) continue;
     const edits = editsTo(current, rendered).filter((edit) => !proposed.has(refKey({ ...edit, alias })));

@@ -1,6 +1,6 @@
 import { overlay, type ObjectEdit, type StoreChange, sameContent } from '../../store/object-store.js';
 import type { ObjectSnapshot } from '../../store/snapshot.js';
-import { inputsOfChange, rawAlias } from '../protocol/keys.js';
+import { inputsOfChange, rawAlias, storedAlias } from '../protocol/keys.js';
 import type { RenderPlan } from './plan.js';
 import type { ObjectRef } from '../protocol/objects.js';
 
@@ -71,6 +71,6 @@ export class PinnedSnapshots {
   }
 
   #storedSide(alias: string): string {
-    return this.isDerivable(alias) ? rawAlias(alias) : alias;
+    return storedAlias(this.plan.derivable, alias);
   }
 }

@@ -5,7 +5,7 @@ import type { StoredObject } from '../../store/canonical.js';
 import { TemplateFault } from '../../template/faults.js';
 import { InstanceIo } from './instance-io.js';
 import type { InstanceResult } from './instance-result.js';
-import { rawAlias } from '../protocol/keys.js';
+import { storedAlias } from '../protocol/keys.js';
 
 /** The fields that a patch must not change. */
 const IDENTITY = [
@@ -46,7 +46,7 @@ export class OwnerIo extends InstanceIo {
   }
 
   #stored(alias: string): string {
-    return this.plan.derivable.has(alias) ? rawAlias(alias) : alias;
+    return storedAlias(this.plan.derivable, alias);
   }
 
   override derive(patch: unknown): StoredObject {

@@ -4,7 +4,7 @@ import { identityOf } from '../../store/canonical.js';
 import { Contribution } from '../effects/contribution.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import { EMPTY_RESULT, type InstanceResult } from './instance-result.js';
-import { bindingKey, getKey, instanceKey, objectLabel, rawAlias } from '../protocol/keys.js';
+import { bindingKey, getKey, instanceKey, objectLabel, storedAlias } from '../protocol/keys.js';
 import type { RenderPlan } from '../session/plan.js';
 import type { PlannedInstance } from './planned-instance.js';
 import type { ProjectionDescriptor } from './projection-descriptor.js';
@@ -27,7 +27,7 @@ export function projectResource(
 ): InstanceResult {
   const { alias } = instance.subject.ref;
   const component = instance.spec.name;
-  const side = plan.derivable.has(alias) ? rawAlias(alias) : alias;
+  const side = storedAlias(plan.derivable, alias);
   reader.input(bindingKey(component, alias));
   const { get, cell, key, rank = '' } = render.props(component, alias) as ProjectionDescriptor;
   reader.input(getKey(side, get));
