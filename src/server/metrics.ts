@@ -137,7 +137,7 @@ function reviewRecorder(define: MetricFactory): Metrics['recordReview'] {
   );
   const shed = define.counter(
     'rendergate_shed_reviews_total',
-    'Reviews that overload kept from being judged, by the namespace with the most waiting reviews.',
+    'Reviews that overload kept from being judged, by the busiest namespace of the busiest user.',
     'busy_namespace',
   );
   const word = boundedWords();
