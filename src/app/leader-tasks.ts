@@ -38,6 +38,7 @@ type TermListener = (term: AbortSignal) => void;
  */
 export class LeaderTasks {
   #term: AbortSignal | undefined;
+  readonly #startedAt = Date.now();
   readonly #listeners: TermListener[] = [];
   readonly #closing = new AbortController();
   /** Installs a new certificate. Throws if it is unusable. */
@@ -54,6 +55,12 @@ export class LeaderTasks {
 
   get isElected(): boolean {
     return this.leadership !== undefined;
+  }
+
+  /** Undefined unless this replica leads at this moment. It is greater in each later term of any replica. */
+  get termNumber(): number | undefined {
+    if (this.leadership !== undefined) return this.leadership.termNumber;
+    return this.#term?.aborted === false ? this.#startedAt : undefined;
   }
 
   /** Entries of /readyz: a follower is as ready as the leader. */

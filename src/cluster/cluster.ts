@@ -16,6 +16,8 @@ export interface Cluster {
   read(refs: readonly ObjectRef[], signal: AbortSignal): Promise<readonly ObjectChange[] | undefined>;
   /** Starts watching. `synced` resolves once every resource has been listed, through the sink or through `objects`. */
   watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }>;
+  /** Whether the resource is listed and its changes arrive. */
+  isLive(alias: string): boolean;
   /** One line for each resource that is not up to date. */
   readonly problems: readonly string[];
   /** The problems that are errors. The others are lists that are still in progress. */

@@ -76,6 +76,10 @@ export class EmbeddedCluster extends OfflineCluster implements Cluster {
     this.#sink?.changed(changes);
   }
 
+  isLive(): boolean {
+    return true;
+  }
+
   async close(): Promise<void> {
     this.#sink = undefined;
     await this.#watch?.close();

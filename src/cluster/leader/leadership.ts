@@ -69,6 +69,8 @@ export class Leadership {
   #lease: Lease | undefined;
   #seenAt = Number.NEGATIVE_INFINITY;
   #term: AbortController | undefined;
+  /** Of the current term, or the last one. */
+  #termNumber = 0;
   /** `performance.now()` at which the term ends unless it is renewed. */
   #endsAt = Number.NEGATIVE_INFINITY;
   #expiry: NodeJS.Timeout | undefined;
@@ -89,6 +91,11 @@ export class Leadership {
 
   get isLeader(): boolean {
     return this.#term !== undefined && performance.now() < this.#endsAt;
+  }
+
+  /** While this process leads: the Lease's acquireTime in ms, which is greater in each later term of any process. */
+  get termNumber(): number | undefined {
+    return this.isLeader ? this.#termNumber : undefined;
   }
 
   /** The identity in the Lease: the current leader, or the last one. */
@@ -183,14 +190,19 @@ export class Leadership {
     const now = microTime();
     const before = this.#lease?.spec ?? {};
     const isRenewal = this.#term !== undefined && before.holderIdentity === identity;
+    const nextTerm = Math.max(Date.now(), this.#acquiredAt + 1, this.#termNumber + 1);
     return {
       ...before,
       holderIdentity: identity,
       leaseDurationSeconds: Math.ceil(this.#timing.leaseMs / 1_000),
-      acquireTime: isRenewal ? (before.acquireTime ?? now) : now,
+      acquireTime: microTime(isRenewal ? this.#termNumber : nextTerm),
       renewTime: now,
       leaseTransitions: (before.leaseTransitions ?? -1) + (isRenewal ? 0 : 1),
     };
+  }
+
+  get #acquiredAt(): number {
+    return Date.parse(this.#lease?.spec?.acquireTime ?? '') || 0;
   }
 
   /** Returns false if the Lease does not exist. */
@@ -247,6 +259,9 @@ export class Leadership {
     const leftMs = endsAt - performance.now();
     // Ignore a late response: another process may hold the Lease by now.
     if (this.#closing.signal.aborted || leftMs <= 0) return;
+    // A renewal that outlasted its term starts no new one, because each term needs its own number.
+    if (this.#term === undefined && this.#acquiredAt === this.#termNumber) return;
+    this.#termNumber = this.#acquiredAt;
     this.#endsAt = endsAt;
     clearTimeout(this.#expiry);
     this.#expiry = setTimeout(() => this.#endTerm(`not renewed for ${this.#timing.renewMs} ms`), leftMs);
@@ -271,8 +286,8 @@ export class Leadership {
       await this.#withTimeout(async (signal) => {
         for (let tries = 0; tries < RELEASE_TRIES; tries++) {
           if (!(await this.#read(signal)) || this.holder !== this.options.identity) return;
-          const now = microTime();
-          const nobody = { holderIdentity: '', leaseDurationSeconds: 1, acquireTime: now, renewTime: now };
+          // acquireTime stays, for the number of the next term.
+          const nobody = { holderIdentity: '', leaseDurationSeconds: 1, renewTime: microTime() };
           if (await this.#write({ ...this.#lease?.spec, ...nobody }, signal)) return;
         }
       });

@@ -55,6 +55,11 @@ export class KubeCluster implements Cluster {
     return this.#reflectors.filter(({ isForbidden }) => isForbidden).map(({ label }) => label);
   }
 
+  isLive(alias: string): boolean {
+    const reflectors = this.#reflectorsOf([alias]);
+    return reflectors.length > 0 && reflectors.every(({ isLive }) => isLive);
+  }
+
   async read(refs: readonly ObjectRef[], signal: AbortSignal): Promise<readonly ObjectChange[] | undefined> {
     const found: ObjectChange[] = [];
     const ended = firstOf(signal, this.#closing.signal);

@@ -99,6 +99,11 @@ export class Reflector {
     return this.#listed;
   }
 
+  /** Whether it is listed, and nothing has failed or gone unanswered since the API server was last heard. */
+  get isLive(): boolean {
+    return this.#listed && this.#problem === undefined;
+  }
+
   /** Whether the resource is optional and not served, forbidden, or dependent on an absent one. */
   get isAbsent(): boolean {
     return this.#absence !== undefined;

@@ -35,6 +35,10 @@ class Objects implements Cluster {
     return Promise.resolve({ synced: Promise.resolve() });
   }
 
+  isLive(): boolean {
+    return true;
+  }
+
   close(): Promise<void> {
     this.onClose();
     return Promise.resolve();
