@@ -134,6 +134,13 @@ export function forEachEndpoint(
   }
 }
 
+/** Tells a proxy whose Pods follow, so that any server can confirm them. src/config/shipped-contract.ts has the form. */
+export function endpointsComment({ target, servers: [first], lastResort, clusterAddress }: Upstream): SafeText {
+  if (!first || first.resolvePrefer || first.isFixed) return text``;
+  const own = lastResort && clusterAddress ? text([` at ${clusterAddress}`]) : text``;
+  return text`  # endpoints of ${`${target.namespace}/${target.service}`}${own}\n`;
+}
+
 /**
  * A proxy keeps these Pods in service while the backend may get no new ones. src/config/shipped-contract.ts has the form.
  * The list shrinks with the servers, so that it never decides whether an object fits.
