@@ -53,6 +53,7 @@ it('lets only the listed modules know the shipped templates', () => {
     'dataplane/follow/without-pod-addresses.ts',
     'dataplane/handover/prepare-reload.ts',
     'dataplane/handover/request-handover.ts',
+    'dataplane/publish/endpoint-churn.ts',
     'dataplane/route-metrics/backend-names.ts',
     'dataplane/route-metrics/latency-samples.ts',
     'dataplane/route-metrics/route-metrics.ts',

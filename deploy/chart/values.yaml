@@ -181,7 +181,7 @@ haproxy:
       https: 443
       # The node's port for health checks (docs/guides/bare-metal.md#updates) and metrics; 0 is none.
       status: 0
-  # Sends requests to cluster IPs while no leader confirms the endpoints
+  # Sends requests to cluster IPs while no server confirms the endpoints
   # (docs/concepts/proxy-updates.md#unconfirmed-endpoints).
   confirmEndpoints: true
   # Writes the nodes' addresses to the Ingress status; `auto` does so with `hostNetwork` or `hostPort`.

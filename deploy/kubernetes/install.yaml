@@ -1015,6 +1015,17 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - secrets
+    resourceNames:
+      - rendergate-stream
+    verbs:
+      - get
+      - list
+      - watch
+      - update
+  - apiGroups:
+      - ""
+    resources:
       - configmaps
     resourceNames:
       - rendergate-config
@@ -1310,6 +1321,26 @@ spec:
       targetPort: https
       protocol: TCP
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: rendergate-servers
+  namespace: rendergate
+  labels:
+    app.kubernetes.io/name: rendergate
+    app.kubernetes.io/component: server
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: rendergate
+    app.kubernetes.io/component: server
+  ports:
+    - name: stream
+      port: 8444
+      targetPort: stream
+      protocol: TCP
+  publishNotReadyAddresses: true
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -1446,6 +1477,10 @@ spec:
             - rendergate-published/rendergate-published
             - --followers
             - rendergate-haproxy-followers
+            - --stream-port
+            - "8444"
+            - --stream-address
+            - rendergate-servers.rendergate.svc:8444
             - --leader-elect
             - --webhook-configuration
             - rendergate
@@ -1496,6 +1531,9 @@ spec:
               protocol: TCP
             - name: health
               containerPort: 8081
+              protocol: TCP
+            - name: stream
+              containerPort: 8444
               protocol: TCP
           startupProbe:
             httpGet:
@@ -1603,6 +1641,14 @@ spec:
         - port: 8443
           protocol: TCP
         - port: 8081
+          protocol: TCP
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: rendergate
+              app.kubernetes.io/component: haproxy
+      ports:
+        - port: 8444
           protocol: TCP
   egress:
     - ports:
@@ -2082,6 +2128,11 @@ spec:
                   containerName: haproxy
                   resource: limits.memory
                   divisor: "1"
+            - name: RENDERGATE_POD
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.name
           lifecycle:
             preStop:
               sleep:

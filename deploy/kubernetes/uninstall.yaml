@@ -84,6 +84,12 @@ metadata:
 apiVersion: v1
 kind: Service
 metadata:
+  name: rendergate-servers
+  namespace: rendergate
+---
+apiVersion: v1
+kind: Service
+metadata:
   name: rendergate
   namespace: rendergate
 ---

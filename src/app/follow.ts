@@ -2,10 +2,10 @@ import { existsSync, writeFileSync } from 'node:fs';
 import pino from 'pino';
 import { fallbackMarker } from '../dataplane/fallback/fallback-marker.js';
 import { FallbackFollower } from '../dataplane/fallback/fallback-follower.js';
-import { EndpointConfirmation } from '../dataplane/follow/endpoint-confirmation.js';
 import { FollowerProgress } from '../dataplane/follow/follower-progress.js';
-import { LeaderWatch } from '../dataplane/follow/leader-watch.js';
-import { OccurrenceFollower } from '../dataplane/follow/occurrence-follower.js';
+import type { FollowerReport } from '../dataplane/follow/followers.js';
+import { LocalCopy } from '../dataplane/follow/local-copy.js';
+import { Subscription } from '../dataplane/follow/subscription.js';
 import { UNCONFIRMED } from '../dataplane/follow/without-pod-addresses.js';
 import type { OccurrenceIndex } from '../dataplane/publish/published-occurrence.js';
 import type { Publication } from '../dataplane/publish/publication.js';
@@ -28,8 +28,12 @@ export interface FollowOptions extends ReloadFlags {
   readonly namespace?: string;
   readonly secret: string;
   readonly once: boolean;
-  /** Use Pod addresses only while a leader confirms them. */
+  /** Use Pod addresses only while a server confirms them. */
   readonly confirmEndpoints?: boolean;
+  /** Seconds. */
+  readonly confirmTimeout: number;
+  /** Replaces the addresses that the leader publishes. */
+  readonly servers?: readonly string[];
   /** Created once HAProxy runs a configuration of this follower. */
   readonly readyFile?: string;
   readonly kubeconfig?: string;
@@ -56,6 +60,7 @@ export async function follow(options: FollowOptions): Promise<void> {
   const marker = reloadSocket === undefined ? undefined : fallbackMarker(reloadSocket, log);
   const onAttempt = (attempt: ReloadAttempt): void => {
     progress.attempted(attempt);
+    subscription.report();
     // If HAProxy has started from the fallback, the publication is at fault, and the Pod must serve all the same.
     const hasWorked = attempt.problem === undefined || marker?.exists() === true;
     if (readyFile !== undefined && hasWorked && !existsSync(readyFile)) writeFileSync(readyFile, '');
@@ -78,43 +83,40 @@ export async function follow(options: FollowOptions): Promise<void> {
   };
   // After a restart, it goes on from what it had written. An init container may be the first to run after a reboot.
   const written = once ? undefined : await publisher.current();
-  const confirmation: EndpointConfirmation | undefined =
-    confirmEndpoints === true
-      ? new EndpointConfirmation({
-          initial: written === undefined ? undefined : !written.includes(UNCONFIRMED),
-          probe: () => leader.probe(),
-          onChange: () => follower.refresh(),
-          log,
-        })
-      : undefined;
+  const wasConfirmed = written !== undefined && !written.includes(UNCONFIRMED);
+  const report = (): FollowerReport => ({ ...progress.report, version });
   const source = { client, namespace, secret, log };
-  const follower = new OccurrenceFollower({ ...source, apply, confirmation });
+  const subscription: Subscription = new Subscription({
+    ...source,
+    servers: options.servers,
+    identity: { pod: process.env['RENDERGATE_POD'] ?? process.env['POD_NAME'] ?? '', healthPort: options.healthPort },
+    timeoutMs: options.confirmTimeout * 1000,
+    confirmation: confirmEndpoints === true ? { wasConfirmed } : undefined,
+    copy: once ? undefined : new LocalCopy(output, log),
+    report,
+    apply,
+  });
+  const { follower } = subscription;
   const fallback = new FallbackFollower({ ...source, output, confirmEndpoints, twin: publisher });
-  const leader = new LeaderWatch({ ...source, onHeartbeat: (...heard) => confirmation?.heard(...heard) });
   const memory = watchFollowerMemory(log);
   const close = async (): Promise<void> => {
     closing.abort();
-    confirmation?.close();
     memory.close();
     reloads?.reset();
     reloader?.close();
-    await Promise.all([follower.close(), fallback.close(), leader.reflector.close()]);
+    await Promise.all([subscription.close(), fallback.close()]);
     await Promise.all([publisher.tidy(), client.close()]);
   };
-  follower.start();
+  subscription.start();
   fallback.startAfter(follower.taken, marker);
-  if (!once || confirmation !== undefined) leader.reflector.start();
   log.info({ secret: `${namespace}/${secret}`, output, server: client.server }, 'following');
   if (once) return follower.taken.then(() => fallback.settled()).then(close);
-  const problem = (): string | undefined =>
-    [follower.problem ?? reloads?.problem ?? leader.problem, confirmation?.problem].filter(Boolean).join('; ') ||
-    undefined;
+  const problem = (): string | undefined => {
+    const { fetchProblem, leaderProblem, endpointProblem } = subscription;
+    return [fetchProblem ?? reloads?.problem ?? leaderProblem, endpointProblem].filter(Boolean).join('; ') || undefined;
+  };
   const check = (): HealthResult => readiness(follower.running, problem());
-  new MetricFactory(metrics.registry).reading(
-    'rendergate_leader_seen_seconds',
-    'Seconds since this proxy saw a heartbeat of a leader.',
-    () => leader.secondsSinceSeen,
-  );
+  exportLinks(new MetricFactory(metrics.registry), subscription);
   metrics.addCondition('rendergate_proxy_stale', () => problem() !== undefined);
   // Loaded while the first requests are under way.
   const { startHealthServer } = await import('../server/https-server.js');
@@ -125,13 +127,14 @@ export async function follow(options: FollowOptions): Promise<void> {
       live: [{ name: 'ping', check: () => ({ ok: true }) }],
       ready: [
         { name: 'configuration', check },
-        { name: 'leader', check: () => leaderNote(leader.secondsSinceSeen) },
+        { name: 'leader', check: () => leaderNote(subscription.secondsSinceLeader) },
       ],
-      occurrence: () => ({ ...progress.report, version }),
+      occurrence: report,
       facts: (): FollowerFacts => ({
         version: packageVersion(),
         problem: problem(),
-        isForbidden: follower.isForbidden,
+        isForbidden: subscription.isForbidden,
+        warnings: subscription.warnings,
       }),
       metrics,
       log,
@@ -140,6 +143,30 @@ export async function follow(options: FollowOptions): Promise<void> {
   log.info({ host: options.host, healthPort: health.healthPort }, 'listening');
   const ended = async (): Promise<void> => void (await Promise.all([health.close(), close()]));
   installShutdown({ startDraining: () => health.drain.start(), propagationMs: 0, close: ended }, log);
+}
+
+function exportLinks(define: MetricFactory, subscription: Subscription): void {
+  const { servers } = subscription;
+  define.reading(
+    'rendergate_leader_seen_seconds',
+    'Seconds since this proxy heard from a leader.',
+    () => subscription.secondsSinceLeader,
+  );
+  define.reading(
+    'rendergate_proxy_servers_connected',
+    'Servers that this proxy is connected to.',
+    () => servers.connected.length,
+  );
+  define.reading(
+    'rendergate_proxy_servers_unreachable',
+    'Names and addresses of servers that this proxy cannot connect to.',
+    () => servers.unreachable().length,
+  );
+  define.condition(
+    'rendergate_proxy_api_unreachable',
+    '1 while this proxy cannot watch the published Secrets.',
+    () => subscription.apiProblem !== undefined,
+  );
 }
 
 /** Ready while HAProxy has a configuration: an old one serves better than none. */

@@ -8,6 +8,8 @@ export interface ServerFacts {
   readonly newest?: ConfigRevision | undefined;
   /** Of its last publication. */
   readonly published?: { readonly occurrence: string; readonly digest: string } | undefined;
+  /** Why that is not in the published Secrets, although connected proxies get it. */
+  readonly storeProblem?: string | undefined;
   /** Why route reports are out of date. */
   readonly reportProblem?: string | undefined;
 }
@@ -18,4 +20,6 @@ export interface FollowerFacts {
   readonly problem?: string | undefined;
   /** The API server has refused to let it read that. */
   readonly isForbidden: boolean;
+  /** Its links that are down, each with cause, effect and fix. Releases up to 0.4 do not send it. */
+  readonly warnings?: readonly string[];
 }

@@ -150,10 +150,10 @@ async function openService(
   const siblings = (opened.siblings = await openSiblings(options, client, ca, log));
   const { host, healthPort } = options;
   const live = [{ name: 'ping', check: () => ({ ok: true }) as const }];
-  // `published` exists before the iterations do.
+  // `publishFacts` exists before the iterations do.
   const facts = (): ServerFacts => ({
     version: packageVersion(),
-    ...(opened.iterations && { ...opened.iterations.facts, published: published?.() }),
+    ...(opened.iterations && { ...opened.iterations.facts, ...publishFacts?.() }),
   });
   const health = (opened.health = await startHealthServer({
     host,
@@ -177,10 +177,11 @@ async function openService(
   };
   // The callback first runs after a reload, when `iterations` exists.
   const versions = new VersionWatch(() => checkerVersion(iterations.current), log);
-  const { published, ...publishing } = await openPublishing(options, client, log, {
+  const { publishFacts, ...publishing } = await openPublishing(options, client, log, {
     registry: metrics.registry,
-    eachTerm: (listener) => leaderTasks.eachTerm(listener),
-    isCurrent: () => opened.iterations?.current?.hasPublishedEndpoints === true,
+    leaderTasks,
+    iteration: () => opened.iterations?.current,
+    onOpen: (part) => void opened.watches.push(part),
     onRunning: (version, pod) => void versions.compare(version, pod),
   });
   opened.watches.push({ close: () => publishing.reloader?.close?.() });

@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import type { NamespacedName } from '../app/startup/open-publishing.js';
+import { parseAddress } from '../dataplane/stream/address.js';
 import { DNS_LABEL } from '../input/names.js';
 
 /** A parser of a number in a range. `what` names it in the error. */
@@ -47,6 +48,12 @@ export const objectName = matching(
   /^[a-z0-9]([-.a-z0-9]{0,61}[a-z0-9])?$/,
   'a name of lowercase letters, digits, "-" and ".", at most 63 characters',
 );
+
+export function addressList(text: string): readonly string[] {
+  const addresses = text.split(',');
+  if (addresses.every(parseAddress)) return addresses;
+  throw new InvalidArgumentError('Expected HOST:PORT, or several with commas. An IPv6 address needs brackets.');
+}
 
 /** `NAME` in rendergate's namespace, or `NAMESPACE/NAME`. */
 export function objectPlace(text: string): NamespacedName {

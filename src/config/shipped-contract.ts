@@ -162,6 +162,17 @@ export function endpointOfServer(server: string): string {
 /** The name of a backup server that can lead to Pods which the backend does not list. */
 export const LAST_RESORT = /^last-resort_/;
 
+export function lastResortName(address: string): string {
+  return `last-resort_${address.replace(/[[\]]/g, '')}`;
+}
+
+/** Names the Service of the Pods below it. A canary's also has its cluster IP, if its last resort is the main Service's. */
+export const ENDPOINTS_COMMENT = /^[ \t]*# endpoints of (\S+)(?: at ([\da-fA-F:.[\]]+))?$/;
+
+/** In the JSON of haproxy.cfg: that comment, its Pods and the address of the last resort; or a DRAINING_COMMENT. */
+export const POD_LINES_IN_JSON =
+  /(\\n {2}# endpoints of [^\\"]+)((?:\\n {2}server (?!last-resort_)[^\\"]+)+)\\n {2}server last-resort_\S+ (\S+)|\\n {2}# draining [^\\"]+/g;
+
 /** Follows the name of the main backend in that of a canary's, whose last resort can be the main one's. */
 export const CANARY_BACKEND = /_canary-[\da-f]{8}$/;
 

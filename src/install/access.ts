@@ -13,6 +13,7 @@ import {
   OWNED_SET,
   publishedNamespace,
   QUARANTINE_SECRET,
+  STREAM_SECRET,
   TLS_SECRET,
 } from './manifest.js';
 import { ownerRule, WATCH_DENIALS, WRITE_REPORTS } from './route-reports.js';
@@ -129,6 +130,7 @@ export const NAMESPACE_RULES: readonly Rule[] = [
     resourceNames: [TLS_SECRET, DEFAULT_TLS_SECRET, QUARANTINE_SECRET],
     verbs: [...READ, 'patch'],
   },
+  { apiGroups: [''], resources: ['secrets'], resourceNames: [STREAM_SECRET], verbs: [...READ, 'update'] },
   { apiGroups: [''], resources: ['configmaps'], resourceNames: [CONFIG_MAP], verbs: READ },
   { apiGroups: ['rendergate.dev'], resources: ['renderconfigs'], verbs: READ },
   { apiGroups: ['rendergate.dev'], resources: ['renderconfigs/status'], verbs: ['patch'] },

@@ -114,7 +114,11 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
         ...follower(options, ['--reload-socket', SOCKET, ...reporting, ...interval]),
         command: ['sh', '-c', chartFile('files/restart-follower.sh'), 'restart-follower', READY_FILE, ...PROGRAM],
         ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }, ...http3Ports(config, options)],
-        env: [resourceVariable('HAPROXY_MEMORY', 'limits.memory'), ...followerEnv],
+        env: [
+          resourceVariable('HAPROXY_MEMORY', 'limits.memory'),
+          fieldEnv('RENDERGATE_POD', 'metadata.name'),
+          ...followerEnv,
+        ],
         // The follower runs as long as HAProxy, so that endpoints stay current while connections drain.
         lifecycle: { preStop: { sleep: { seconds: options.values.haproxy.drainSeconds } } },
       },

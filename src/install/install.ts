@@ -15,6 +15,7 @@ import {
   OWNED_SET,
   publishedNamespace,
   QUARANTINE_SECRET,
+  STREAM_SECRET,
   TLS_SECRET,
 } from './manifest.js';
 import { monitoring } from './monitoring.js';
@@ -87,7 +88,7 @@ export function removal(config: RenderConfig, options: InstallOptions): Manifest
 
 /** What the server and cert-manager create in the install's namespace. */
 export function runtimeObjects({ namespace, values }: InstallOptions): Manifest[] {
-  const secrets = [TLS_SECRET, QUARANTINE_SECRET, ...issuedSecrets(values)];
+  const secrets = [TLS_SECRET, QUARANTINE_SECRET, STREAM_SECRET, ...issuedSecrets(values)];
   if (values.ingressClass.compatibility) secrets.push(DEFAULT_TLS_SECRET);
   return [
     { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: NAME, namespace } },

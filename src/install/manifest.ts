@@ -42,6 +42,10 @@ export const FOLLOWERS_NAME = `${HAPROXY_NAME}-followers`;
 export const TLS_SECRET = `${NAME}-tls`;
 /** Only an install with ingress-nginx compatibility has it. */
 export const DEFAULT_TLS_SECRET = `${NAME}-default-tls`;
+/** The servers' credentials for the stream. */
+export const STREAM_SECRET = `${NAME}-stream`;
+/** The headless Service through which proxies find all servers. */
+export const SERVERS_NAME = `${NAME}-servers`;
 export const QUARANTINE_SECRET = `${NAME}-quarantine`;
 /** The ConfigMap that records which rendered objects were applied. */
 export const OWNED_SET = `${NAME}-applied`;

@@ -1,6 +1,6 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, metadata, NAME, selectorOf } from './manifest.js';
-import { HEALTH_PORT, HTTPS_PORT } from './ports.js';
+import { HEALTH_PORT, HTTPS_PORT, STREAM_PORT } from './ports.js';
 import { portsOfOrigins } from './read-urls.js';
 
 const DNS = [port(53, 'UDP'), port(53)];
@@ -15,7 +15,7 @@ export function networkPolicy(config: RenderConfig, { namespace, values }: Insta
   const urls = portsOfOrigins(config).map((number) => port(number));
   const own = { podSelector: { matchLabels: selectorOf('server') } };
   // No selector matches a Pod in the node's network.
-  const followers = values.haproxy.hostNetwork ? {} : { to: [{ podSelector: { matchLabels: selectorOf('haproxy') } }] };
+  const followers = values.haproxy.hostNetwork ? undefined : [{ podSelector: { matchLabels: selectorOf('haproxy') } }];
   return [
     {
       apiVersion: 'networking.k8s.io/v1',
@@ -24,14 +24,17 @@ export function networkPolicy(config: RenderConfig, { namespace, values }: Insta
       spec: {
         ...own,
         policyTypes: ['Ingress', 'Egress'],
-        ingress: [{ ports: [port(HTTPS_PORT), port(HEALTH_PORT)] }],
+        ingress: [
+          { ports: [port(HTTPS_PORT), port(HEALTH_PORT)] },
+          { ...(followers && { from: followers }), ports: [port(STREAM_PORT)] },
+        ],
         egress: [
           { ports: DNS },
           { ports: apiServerPorts.map((number) => port(number)) },
           // A replica asks its siblings whether they can review.
           { to: [own], ports: [port(HTTPS_PORT)] },
-          // The server asks the followers whether HAProxy runs the published configuration.
-          { ...followers, ports: [port(HEALTH_PORT)] },
+          // The server asks followers that are not connected whether HAProxy runs the published configuration.
+          { ...(followers && { to: followers }), ports: [port(HEALTH_PORT)] },
           ...(urls.length === 0 ? [] : [{ ports: urls }]),
           ...extraEgress,
         ],

@@ -68,7 +68,7 @@ export const haproxyPodValues = {
     .boolean()
     .default(true)
     .describe(
-      'Sends requests to cluster IPs while [no leader confirms the endpoints](../concepts/proxy-updates.md#unconfirmed-endpoints).',
+      'Sends requests to cluster IPs while [no server confirms the endpoints](../concepts/proxy-updates.md#unconfirmed-endpoints).',
     ),
   publishNodeAddresses: z
     .literal([true, false, 'auto'])

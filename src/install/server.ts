@@ -5,6 +5,7 @@ import { checkDigest, CONFIG_FOLDER, CONFIG_MAP, configVolume } from './config-m
 import {
   DEFAULT_TLS_SECRET,
   FOLLOWERS_NAME,
+  SERVERS_NAME,
   type InstallOptions,
   logArguments,
   type Manifest,
@@ -32,7 +33,8 @@ import {
   tokenVolume,
   fieldEnv,
 } from './pod.js';
-import { HEALTH_PORT, HTTPS_PORT } from './ports.js';
+import { HEALTH_PORT, HTTPS_PORT, STREAM_PORT } from './ports.js';
+import { headlessService } from './services.js';
 import { viewRoleName } from './route-reports.js';
 
 const RUN_FOLDER = '/var/run/rendergate';
@@ -46,6 +48,7 @@ export function server(config: RenderConfig, options: InstallOptions): Manifest[
   const annotations = { 'rendergate.dev/check-digest': checkDigest(config) };
   return [
     service(own),
+    streamService(namespace),
     ...disruptionBudget(own, 'server', options.values),
     {
       apiVersion: 'apps/v1',
@@ -59,6 +62,12 @@ export function server(config: RenderConfig, options: InstallOptions): Manifest[
       },
     },
   ];
+}
+
+/** A server that is not Ready, for example without its checker, can still confirm endpoints. */
+function streamService(namespace: string): Manifest {
+  const headless = headlessService(SERVERS_NAME, namespace, 'server', { stream: STREAM_PORT });
+  return { ...headless, spec: { ...(headless['spec'] as object), publishNotReadyAddresses: true } };
 }
 
 /** Routes only to ready replicas (`publishNotReadyAddresses` stays false), because an unready one would deny. */
@@ -111,6 +120,7 @@ function container(config: RenderConfig, options: InstallOptions): object {
     ports: [
       { name: 'https', containerPort: HTTPS_PORT, protocol: 'TCP' },
       { name: 'health', containerPort: HEALTH_PORT, protocol: 'TCP' },
+      { name: 'stream', containerPort: STREAM_PORT, protocol: 'TCP' },
     ],
     // The server listens before its first render, so startup takes seconds at any cluster size.
     startupProbe: probe('/livez', 'health', STARTUP_PERIOD, 120 / STARTUP_PERIOD),
@@ -136,6 +146,7 @@ function serveArguments({ namespace, fullname, renderConfig, values }: InstallOp
   return [
     ...['serve', '--kube', '--namespace', namespace, '--service', NAME],
     ...['--publish-secret', `${publishedNamespace(namespace)}/${PUBLISHED_NAME}`, '--followers', FOLLOWERS_NAME],
+    ...['--stream-port', String(STREAM_PORT), '--stream-address', `${SERVERS_NAME}.${namespace}.svc:${STREAM_PORT}`],
     ...['--leader-elect', '--webhook-configuration', fullname, '--checker-socket', CHECKER_SOCKET],
     ...(values.certManager.enabled
       ? ['--tls-cert', `${TLS_FOLDER}/tls.crt`, '--tls-key', `${TLS_FOLDER}/tls.key`]

@@ -55,6 +55,9 @@ export class Coordinator {
   #cycleRole: Role;
   /** The number of change batches so far. */
   #revision = 0;
+  /** When the oldest change arrived that no cycle has taken, and the oldest whose cycle has not succeeded. */
+  #untakenSince: number | undefined;
+  #unfinishedSince: number | undefined;
   #problem: string | undefined;
   #isStarted = false;
   /** The term in which a cycle has succeeded, until one fails. */
@@ -96,6 +99,12 @@ export class Coordinator {
     return this.#publishedIn?.aborted === false;
   }
 
+  /** How long the oldest change has been waiting for a cycle to succeed. */
+  get lagMs(): number {
+    const since = this.#unfinishedSince ?? this.#untakenSince;
+    return since === undefined ? 0 : Math.round(performance.now() - since);
+  }
+
   /** Why the last cycle failed. */
   get renderProblem(): string | undefined {
     return this.#problem;
@@ -114,6 +123,7 @@ export class Coordinator {
   }
 
   #changed(changes: readonly ObjectChange[], relist?: ListedPart): number {
+    this.#untakenSince ??= performance.now();
     this.#request();
     this.#revision++;
     if (this.#isStarted) this.options.onChange?.(changes, this.#revision, relist);
@@ -195,6 +205,8 @@ export class Coordinator {
     this.#isStarted = true;
     this.#cycleRetry.cancel();
     this.#inputs.pause();
+    this.#unfinishedSince ??= this.#untakenSince;
+    this.#untakenSince = undefined;
     try {
       const result = await this.#runCycle(role, superseded);
       this.#conclude(result, role, (performance.now() - started) / 1000);
@@ -237,6 +249,7 @@ export class Coordinator {
   #conclude({ succeeded = false, retry, failure, ...report }: CycleResult, role: Role, seconds: number): void {
     const isCancelled = role.signal.aborted;
     const retryMs = this.#cycleRetry.schedule(isCancelled ? {} : { succeeded, retry });
+    if (succeeded) this.#unfinishedSince = undefined;
     if (succeeded && role.leads) this.#publishedIn = role.signal;
     if (failure !== undefined) this.#fail(failure(retryMs));
     const result = isCancelled && report.result !== 'published' ? 'cancelled' : report.result;

@@ -136,6 +136,7 @@ refusals:
 ports:
   https: 8443
   health: 8081
+  stream: 8444
   haproxy:
     http: 8080
     https: 8443
@@ -177,6 +178,7 @@ rules:
       resources: [secrets]
       resourceNames: [rendergate-tls, rendergate-default-tls, rendergate-quarantine]
       verbs: [get, list, watch, patch]
+    - { apiGroups: [""], resources: [secrets], resourceNames: [rendergate-stream], verbs: [get, list, watch, update] }
     - { apiGroups: [""], resources: [configmaps], resourceNames: [rendergate-config], verbs: [get, list, watch] }
     - { apiGroups: [rendergate.dev], resources: [renderconfigs], verbs: [get, list, watch] }
     - { apiGroups: [rendergate.dev], resources: [renderconfigs/status], verbs: [patch] }

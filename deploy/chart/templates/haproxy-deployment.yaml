@@ -117,6 +117,9 @@ spec:
             - name: HAPROXY_MEMORY
               valueFrom:
                 resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }
+            - name: RENDERGATE_POD
+              valueFrom:
+                fieldRef: { apiVersion: v1, fieldPath: metadata.name }
             {{- include "rendergate.items" (list .Values.haproxy.followerEnv 12) }}
           lifecycle:
             preStop:

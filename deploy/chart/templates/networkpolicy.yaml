@@ -11,6 +11,13 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: [{ port: {{ .Install.ports.https }}, protocol: TCP }, { port: {{ .Install.ports.health }}, protocol: TCP }]
+    - ports: [{ port: {{ .Install.ports.stream }}, protocol: TCP }]
+      {{- if not .Values.haproxy.hostNetwork }}
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "rendergate.selectorLabels" "haproxy" | nindent 14 }}
+      {{- end }}
   egress:
     - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
     - ports:

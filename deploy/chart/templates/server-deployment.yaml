@@ -50,6 +50,10 @@ spec:
             - {{ include "rendergate.publishedNamespace" . }}/rendergate-published
             - --followers
             - rendergate-haproxy-followers
+            - --stream-port
+            - {{ quote .Install.ports.stream }}
+            - --stream-address
+            - rendergate-servers.{{ .Release.Namespace }}.svc:{{ .Install.ports.stream }}
             - --leader-elect
             - --webhook-configuration
             - {{ include "rendergate.fullname" . | quote }}
@@ -105,6 +109,7 @@ spec:
           ports:
             - { name: https, containerPort: {{ .Install.ports.https }}, protocol: TCP }
             - { name: health, containerPort: {{ .Install.ports.health }}, protocol: TCP }
+            - { name: stream, containerPort: {{ .Install.ports.stream }}, protocol: TCP }
           {{- include "rendergate.probes" (dict "port" "health" "live" "/livez" "ready" "/readyz") | nindent 10 }}
           volumeMounts:
             {{- if not .Values.renderConfig }}

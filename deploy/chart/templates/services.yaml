@@ -8,6 +8,19 @@ spec:
     {{- include "rendergate.selectorLabels" "server" | nindent 4 }}
   ports:
     - { name: https, port: 443, targetPort: https, protocol: TCP }
+---
+# The proxies find all servers through this Service. One that is not Ready can still confirm endpoints.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-servers" "component" "server") | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "rendergate.selectorLabels" "server" | nindent 4 }}
+  ports:
+    - { name: stream, port: {{ .Install.ports.stream }}, targetPort: stream, protocol: TCP }
 {{- $services := dict "rendergate-haproxy" .Values.service }}
 {{- if .Values.service.internal.enabled }}
   {{- $internal := .Values.service.internal }}

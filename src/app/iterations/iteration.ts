@@ -2,6 +2,7 @@ import type { ReviewHttpCall } from '../../admission/admission.js';
 import type { DecodedReview } from '../../admission/decode-review.js';
 import type { Cluster, ClusterSink } from '../../cluster/cluster.js';
 import type { RenderConfig } from '../../config/render-config.js';
+import { EndpointIndex } from '../../dataplane/stream/endpoint-table.js';
 import type { ReconcileReport } from '../../reconcile/coordinator.js';
 import type { ClusterReports } from '../cluster-reports.js';
 import { Owners, type OwnNames } from '../outage/owners.js';
@@ -44,6 +45,7 @@ export class Iteration {
     private readonly owners: Owners,
     private readonly quarantine: TrialQuarantine | undefined,
     readonly routeReports: RouteReports | undefined,
+    private readonly endpoints: EndpointIndex | undefined,
   ) {
     void synced.then(() => (this.#isSynced = true));
   }
@@ -53,10 +55,16 @@ export class Iteration {
     return this.#isSynced && this.cluster.problems.length === 0 ? this.owners.names : {};
   }
 
-  /** Another watch that fails leaves the endpoints current. */
-  get hasPublishedEndpoints(): boolean {
-    const isBlind = this.cluster.problems.some((problem) => /endpointslices/i.test(problem));
-    return this.runtime.coordinator.hasPublished && !isBlind;
+  /** Undefined unless the watch of EndpointSlices is live. Another watch that fails leaves the endpoints current. */
+  get liveEndpoints(): EndpointIndex | undefined {
+    return this.endpoints !== undefined && this.cluster.isLive(this.endpoints.alias) ? this.endpoints : undefined;
+  }
+
+  /** How long ago the publication had the cluster's endpoints. Undefined if this replica cannot tell. */
+  get publishedAgeMs(): number | undefined {
+    const { coordinator } = this.runtime;
+    const isBlind = this.endpoints !== undefined && this.liveEndpoints === undefined;
+    return coordinator.hasPublished && !isBlind ? coordinator.lagMs : undefined;
   }
 
   /** Starts the watches and the render thread. Nothing is rendered before `start`, or published before `lead`. */
@@ -66,14 +74,17 @@ export class Iteration {
     const early: ((runtime: Runtime) => void)[] = [];
     let dispatch = (deliver: (runtime: Runtime) => void): void => void early.push(deliver);
     const owners = new Owners(config);
+    const endpoints = options.publishTo === undefined ? undefined : endpointIndexFor(config);
     const sink: ClusterSink = {
       listed: (part, changes) => {
         owners.listed(part, changes);
+        endpoints?.listed(part, changes);
         applyCache?.listed(part, changes);
         dispatch(({ coordinator }) => coordinator.relist(part, changes));
       },
       changed: (changes) => {
         owners.changed(changes);
+        endpoints?.changed(changes);
         applyCache?.changed(changes);
         dispatch(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes)));
       },
@@ -108,6 +119,7 @@ export class Iteration {
       owners,
       quarantine,
       routeReports,
+      endpoints,
     );
     return iteration;
   }
@@ -159,4 +171,11 @@ export class Iteration {
     await this.cluster.close();
     await this.runtime.close();
   }
+}
+
+/** The shipped templates' watch comes first. An on-demand store's watch has no endpoints. */
+function endpointIndexFor({ watchedResources }: RenderConfig): EndpointIndex | undefined {
+  const watches = watchedResources.filter(({ kind, store }) => kind === 'EndpointSlice' && store !== 'onDemand');
+  const watch = watches.find(({ alias, resource }) => alias === resource) ?? watches[0];
+  return watch && new EndpointIndex(watch.alias);
 }

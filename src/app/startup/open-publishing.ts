@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
-import { FollowersReloader } from '../../dataplane/reload/reload-followers.js';
 import { UsageError } from '../../util/usage-error.js';
 import { openReloader, type ReloadFlags, type ReloadObservers } from './open-reloader.js';
-import { ownNamespace } from '../../util/own-namespace.js';
+import type { Opened } from './opened.js';
+import type { Iteration } from '../iterations/iteration.js';
 import type { LeaderTasks } from '../leader-tasks.js';
 import type { ServerFacts } from '../pod-facts.js';
 import type { RuntimeOptions } from '../runtime.js';
@@ -14,15 +14,22 @@ export interface PublishFlags extends ReloadFlags {
   readonly publishSecret?: NamespacedName;
   /** The Service of the Secret's followers. They reload their own HAProxy and report what it runs. */
   readonly followers?: NamespacedName;
+  readonly host?: string;
+  /** Where followers connect. Default: any free port. */
+  readonly streamPort?: number;
+  /** Where they find all servers, as HOST:PORT. */
+  readonly streamAddress?: readonly string[];
 }
 
-export interface PublishObservers extends ReloadObservers, Pick<LeaderTasks, 'eachTerm'> {
-  /** Whether this replica has published the cluster's endpoints as they are now. */
-  readonly isCurrent: () => boolean;
+export interface PublishObservers extends ReloadObservers {
+  readonly leaderTasks: Pick<LeaderTasks, 'eachTerm' | 'termNumber'>;
+  readonly iteration: () => Pick<Iteration, 'publishedAgeMs' | 'liveEndpoints'> | undefined;
+  /** Takes what has to be closed at shutdown. */
+  readonly onOpen: (part: Opened['watches'][number]) => void;
 }
 
 export interface Publishing extends Pick<RuntimeOptions, 'publishTo' | 'reloader'> {
-  readonly published?: () => ServerFacts['published'];
+  readonly publishFacts?: () => Pick<ServerFacts, 'published' | 'storeProblem'>;
 }
 
 export interface NamespacedName {
@@ -45,25 +52,13 @@ export async function openPublishing(
   const reloader = openReloader(flags, log, observers);
   if (publishSecret === undefined && followers !== undefined)
     throw new UsageError('--followers needs --publish-secret: followers read that Secret');
+  if (publishSecret === undefined && flags.streamPort !== undefined)
+    throw new UsageError('--stream-port needs --publish-secret: followers get their credentials beside that Secret');
+  if (flags.streamAddress !== undefined && !flags.streamPort)
+    throw new UsageError('--stream-address needs a fixed --stream-port');
   if (publishSecret === undefined) return { reloader };
   if (client === undefined) throw new UsageError('--publish-secret needs a cluster: pass --kube or --kubeconfig');
-  const { SecretPublisher } = await import('../../dataplane/publish/secret-publisher.js');
-  const { sendHeartbeats } = await import('../../dataplane/publish/heartbeat.js');
-  const own = ownNamespace(flags.namespace);
-  const { namespace: place = own, name: secret } = publishSecret;
-  const target = { client, namespace: place, secret, log };
-  const publisher = new SecretPublisher(target);
-  const currentDigest = (): string | undefined => (observers.isCurrent() ? publisher.digest : undefined);
-  const { watchStartingProxies } = await import('../../dataplane/follow/starting-proxies.js');
-  const proxies = followers && { client, namespace: followers.namespace ?? own, service: followers.name };
-  observers.eachTerm((term) => {
-    const demand = proxies && watchStartingProxies({ ...proxies, log }, term);
-    void sendHeartbeats(target, currentDigest, term, demand);
-  });
-  const publishTo = [publisher];
-  const published = () => publisher.index && { occurrence: publisher.index.occurrence, digest: publisher.index.digest };
-  if (proxies === undefined) return { publishTo, reloader, published };
-  const { Followers } = await import('../../dataplane/follow/followers.js');
-  const asked = { followers: new Followers(proxies), published: () => publisher.digest };
-  return { publishTo, published, reloader: new FollowersReloader({ ...asked, onRunning: observers.onRunning, log }) };
+  const { openClusterPublishing } = await import('./open-cluster-publishing.js');
+  const publishing = await openClusterPublishing({ ...flags, publishSecret }, client, log, observers);
+  return { ...publishing, reloader: publishing.reloader ?? reloader };
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { FollowOptions } from '../../app/follow.js';
+import { addressList, leaseSeconds } from '../arguments.js';
 import { examples } from '../examples.js';
 import { withHealthPort, withKubeconfig, withLogLevel, withReload } from '../options.js';
 
@@ -19,13 +20,24 @@ export function addFollowCommand(root: Command): void {
     .command('follow')
     .summary('Keep an HAProxy on the published configuration')
     .description(
-      'Run next to HAProxy: copy each configuration from the Secret of `serve --publish-secret` to a directory, then update HAProxy.',
+      'Run next to HAProxy: copy each configuration that `serve --publish-secret` publishes to a directory, then update HAProxy.',
     )
     .requiredOption('--output <dir>', 'write the configuration to DIR/current')
     .option('--once', 'exit with code 0 after writing the first configuration (for an init container)', false)
     .option(
       '--confirm-endpoints',
-      "send requests to the Services' cluster IPs while no leader confirms that the Pod addresses are current",
+      "send requests to the Services' cluster IPs while no server confirms that the Pod addresses are current",
+    )
+    .option(
+      '--confirm-timeout <seconds>',
+      'how long to do without any server; a silent one is given up after a sixth of it',
+      leaseSeconds,
+      60,
+    )
+    .option(
+      '--servers <host:port,...>',
+      "the servers' --stream-port (default: the addresses that the leader publishes)",
+      addressList,
     )
     .option(
       '--ready-file <file>',

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { ServeOptions } from '../../app/serve.js';
 import { examples } from '../examples.js';
-import { dnsLabel, leaseSeconds, objectName, objectPlace, port, seconds } from '../arguments.js';
+import { addressList, dnsLabel, leaseSeconds, objectName, objectPlace, port, seconds } from '../arguments.js';
 import { withConfig, withCredentials, withHealthPort, withKubeconfig, withLogLevel, withReload } from '../options.js';
 
 const EXAMPLES = examples(
@@ -85,6 +85,16 @@ function addPublishingOptions(serve: Command): void {
       '--publish-secret <[namespace/]name>',
       'also publish to this Secret, which `rendergate follow` reads (default namespace: --namespace)',
       objectPlace,
+    )
+    .option(
+      '--stream-port <port>',
+      'port on which followers get publications over mutual TLS (default: any free one)',
+      port,
+    )
+    .option(
+      '--stream-address <host:port,...>',
+      'where followers find all servers, such as a headless Service; the leader adds its --host or POD_IP',
+      addressList,
     );
   withReload(serve).addOption(
     new Option(

@@ -17,17 +17,20 @@ export interface IssueOptions {
   readonly lifetimeMs: number;
   /** Milliseconds since 1970; default: now. */
   readonly now?: number;
+  /** Default: a server's. */
+  readonly usage?: 'serverAuth' | 'clientAuth';
 }
 
 /** Allows for clock skew between machines. */
 const BACKDATE_MS = 5 * 60 * 1000;
 
-/** Creates a CA and a server certificate signed by it. The CA's key is discarded, so it can sign nothing else. */
+/** Creates a CA and a certificate signed by it. The CA's key is discarded, so it can sign nothing else. */
 export async function issueCertificate({
   names,
   authority: authorityName,
   lifetimeMs,
   now = Date.now(),
+  usage = 'serverAuth',
 }: IssueOptions): Promise<IssuedCertificate> {
   // Imported lazily: the library is large, and a server with an external certificate never needs it.
   const { generate } = (await import('selfsigned')).default;
@@ -55,7 +58,7 @@ export async function issueCertificate({
     extensions: [
       { name: 'basicConstraints', cA: false, critical: true },
       { name: 'keyUsage', digitalSignature: true, critical: true },
-      { name: 'extKeyUsage', serverAuth: true },
+      { name: 'extKeyUsage', [usage]: true },
       { name: 'subjectAltName', altNames: names.map(altName) },
     ],
   });

@@ -1,10 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
-import { followObject } from '../../cluster/watch/follow-object.js';
-import type { Reflector } from '../../cluster/watch/reflector.js';
 import { messageOf } from '../../util/system-error.js';
 import { OccurrenceFollower } from '../follow/occurrence-follower.js';
+import { SecretSource } from '../follow/secret-source.js';
 import { createPublisher, type DirectoryPublisher } from '../publish/publish-directory.js';
 import { directoryStore } from './directory-store.js';
 import type { FallbackMarker } from './fallback-marker.js';
@@ -27,12 +26,10 @@ export interface FallbackFollowerOptions {
 const SETTLE_MS = 10_000;
 const MARKER_POLL_MS = 100;
 
-const NEVER_CONFIRMED = { decided: Promise.resolve(), isConfirmed: false, received: (): void => undefined };
-
 /** Mirrors the published fallback to OUTPUT/verified. Its absence is normal: a server that checks in full publishes none. */
 export class FallbackFollower {
   readonly #log: Logger;
-  readonly #index: Reflector;
+  readonly #source: SecretSource;
   readonly #closing = new AbortController();
   #follower: OccurrenceFollower | undefined;
   #waiting: NodeJS.Timeout | undefined;
@@ -43,14 +40,10 @@ export class FallbackFollower {
   constructor(private readonly options: FallbackFollowerOptions) {
     const { client, namespace, secret, log } = options;
     this.#log = log.child({}, { msgPrefix: 'fallback: ' });
-    this.#index = followObject({
-      client,
-      log: this.#log,
-      untilListed: 'the fallback configuration is not updated',
-      object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: fallbackSecret(secret), namespace },
-      onObject: (index) => {
-        this.#work = this.#work.then(() => (index === undefined ? this.#remove() : this.#follow()));
-      },
+    const secrets = { client, namespace, secret: fallbackSecret(secret), log: this.#log };
+    this.#source = new SecretSource(secrets, () => {
+      const { exists } = this.#source;
+      this.#work = this.#work.then(() => (exists ? this.#follow() : this.#remove()));
     });
   }
 
@@ -59,7 +52,7 @@ export class FallbackFollower {
     const start = (): void => {
       if (this.#waiting === undefined) return;
       this.#stopWaiting();
-      this.#index.start();
+      this.#source.reflector.start();
     };
     this.#waiting = setInterval(() => marker?.exists() === true && start(), MARKER_POLL_MS).unref();
     void started.then(start);
@@ -73,7 +66,7 @@ export class FallbackFollower {
   async close(): Promise<void> {
     this.#closing.abort();
     this.#stopWaiting();
-    await this.#index.close();
+    await this.#source.reflector.close();
     await this.#work;
     await this.#follower?.close();
   }
@@ -84,8 +77,8 @@ export class FallbackFollower {
   }
 
   #follow(): void {
-    if (this.#follower !== undefined) return;
-    const { client, namespace, secret, output, twin } = this.options;
+    if (this.#follower !== undefined) return this.#follower.refresh();
+    const { output, twin, confirmEndpoints } = this.options;
     const publisher = createPublisher({
       directory: fallbackDirectory(output),
       log: this.#log,
@@ -93,18 +86,16 @@ export class FallbackFollower {
       twin,
     });
     this.#follower = new OccurrenceFollower({
-      client,
-      namespace,
-      secret: fallbackSecret(secret),
+      source: this.#source,
       log: this.#log,
-      confirmation: this.options.confirmEndpoints === true ? NEVER_CONFIRMED : undefined,
+      confirmedPods: () => (confirmEndpoints === true ? 'none' : 'all'),
       apply: async (publication, { occurrence }) => {
         await publisher.publish(publication, occurrence, this.#closing.signal);
         await publisher.tidy();
         this.#settle();
       },
     });
-    this.#follower.start();
+    this.#follower.refresh();
   }
 
   async #remove(): Promise<void> {

@@ -1,111 +1,125 @@
 import type { Logger } from 'pino';
-import { type Heartbeat, HEARTBEAT_MS } from '../publish/heartbeat.js';
+import { setLast } from '../../util/set-last.js';
+import { type Confirmation, type Heartbeat, HEARTBEAT_MS } from '../publish/heartbeat.js';
+import type { EndpointTable } from '../stream/endpoint-table.js';
+import type { ConfirmedPods } from './without-pod-addresses.js';
 
 export interface ConfirmationOptions {
-  /** What an earlier follower of the same HAProxy had decided. */
-  readonly initial: boolean | undefined;
-  /** Reads the heartbeat anew. Resolves to whether the API server answered, even if with a refusal. */
-  readonly probe: () => Promise<boolean>;
-  readonly onChange: () => void;
+  /** An earlier follower of the same HAProxy was using all Pod addresses. */
+  readonly wasConfirmed: boolean;
+  /** `--confirm-timeout`. */
+  readonly timeoutMs: number;
+  /** The endpoints that a server with a live watch has now. Called only while no leader confirms the publication. */
+  readonly endpoints: () => EndpointTable | undefined;
+  readonly isApiLive: () => boolean;
   readonly log: Pick<Logger, 'info' | 'warn'>;
 }
 
-/** How long a starting proxy waits for a heartbeat. */
+/** How long a starting proxy that reaches no server waits for a heartbeat. */
 const START_MS = HEARTBEAT_MS + 3_000;
 /** Release 0.3 sends one every 15 seconds, and names no publication. */
 const START_MS_WITH_0_3 = 18_000;
-/** A minute, which is longer than a failover after a crash. */
-const MISSED_HEARTBEATS = 12;
+/** The share of the timeout after which the other servers are asked. */
+const LEADER_SHARE = 1 / 6;
+const MAX_DIGESTS = 256;
 
-const EFFECT = 'requests go to the cluster IPs of Services, and Services without one answer 503';
+export const WITHOUT_PODS = 'requests go to the cluster IPs of Services, and Services without one answer 503';
 
 /**
- * Decides whether the Pod addresses of the publication are current. Other Pods may have them by now, unless a leader has
- * vouched for it since this proxy started, and keeps doing so (docs/concepts/proxy-updates.md#unconfirmed-endpoints).
+ * Decides which Pod addresses of the publication a proxy may use, since other Pods may have them by now
+ * (docs/concepts/proxy-updates.md#unconfirmed-endpoints). All times are by this process's monotonic clock.
  */
 export class EndpointConfirmation {
-  #isConfirmed: boolean | undefined;
-  #decide: () => void = () => undefined;
-  /** Resolves when `isConfirmed` has its first value. */
-  readonly decided = new Promise<void>((resolve) => (this.#decide = resolve));
-  /** The digests that were received while unconfirmed, and the one that a leader has vouched for. Either can arrive first. */
-  readonly #received = new Set<string>();
-  #vouched: string | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #isClosed = false;
+  #pods: ConfirmedPods | undefined;
+  #digest: string | undefined;
+  /** When each recent publication was replaced here, and when a leader knew it to be current. Either can come first. */
+  readonly #replacedAt = new Map<string, number>();
+  readonly #currentAt = new Map<string, number>();
+  /** When the publication here, or one before it, is last known to have been current. */
+  #confirmedAt = -Infinity;
+  #comparedAt = -Infinity;
+  #apiAwayAt = performance.now();
+  #firstReceivedAt = Infinity;
+  #startMs = START_MS;
+  /** Releases before 0.3 confirm nothing. */
+  #expectsConfirmations = true;
 
   constructor(private readonly options: ConfirmationOptions) {
-    this.#isConfirmed = options.initial;
-    if (options.initial !== undefined) this.#decide();
-    if (options.initial === true) this.#awaitHeartbeat();
+    if (options.wasConfirmed) this.#pods = 'all';
   }
 
-  get isConfirmed(): boolean {
-    return this.#isConfirmed === true;
-  }
-
-  get problem(): string | undefined {
-    return this.#isConfirmed === false ? `no leader confirms the endpoints, so ${EFFECT}` : undefined;
+  /** Undefined while a starting proxy waits. */
+  get pods(): ConfirmedPods | undefined {
+    return this.#pods;
   }
 
   received(digest: string): void {
-    if (this.isConfirmed) this.#received.clear();
-    this.#received.add(digest);
-    if (!this.isConfirmed && digest === this.#vouched) this.#confirm();
+    const now = performance.now();
+    this.#firstReceivedAt = Math.min(this.#firstReceivedAt, now);
+    if (this.#digest !== undefined) remember(this.#replacedAt, this.#digest, now);
+    remember(this.#replacedAt, digest, Infinity);
+    this.#digest = digest;
+    this.#match(digest);
+  }
+
+  confirmed({ digest, ageMs }: Confirmation): void {
+    this.#expectsConfirmations = true;
+    remember(this.#currentAt, digest, performance.now() - ageMs);
+    this.#match(digest);
   }
 
   /** @param isNew It was written after this process had read the Secret for the first time. */
   heard(heartbeat: Heartbeat | undefined, isNew: boolean): void {
-    if (heartbeat !== undefined && isNew) {
-      const { digest } = heartbeat;
-      this.#vouched = digest;
-      const holds = digest === undefined || (this.isConfirmed ? digest !== '' : this.#received.has(digest));
-      if (holds) return this.#confirm();
+    this.#expectsConfirmations = heartbeat !== undefined || this.#currentAt.size > 0;
+    if (heartbeat === undefined) return;
+    if (heartbeat.digest === undefined) this.#startMs = START_MS_WITH_0_3;
+    if (isNew) this.confirmed({ digest: heartbeat.digest ?? this.#digest ?? '', ageMs: heartbeat.ageMs });
+  }
+
+  /** Call after each of the above, and as time passes. */
+  update(): void {
+    const before = this.#pods;
+    if (!this.options.isApiLive()) this.#apiAwayAt = performance.now();
+    if (this.#digest !== undefined) this.#pods = this.#decide(performance.now());
+    this.#logChange(before, this.#pods);
+  }
+
+  /** A digest recurs when a change is undone. So a publication that this proxy has left counts only until it did. */
+  #match(digest: string): void {
+    const at = Math.min(this.#currentAt.get(digest) ?? -Infinity, this.#replacedAt.get(digest) ?? -Infinity);
+    this.#confirmedAt = Math.max(this.#confirmedAt, at);
+  }
+
+  #decide(now: number): ConfirmedPods | undefined {
+    const { timeoutMs, endpoints } = this.options;
+    if (now < this.#confirmedAt + timeoutMs * LEADER_SHARE) return 'all';
+    const table = endpoints();
+    if (table !== undefined) {
+      this.#comparedAt = now;
+      this.#expectsConfirmations = true;
+      return table;
     }
-    // Releases before 0.3 send no heartbeat.
-    if (heartbeat === undefined && !isNew) return this.#confirm(false);
-    if (this.#isConfirmed === undefined)
-      this.#timer ??= setTimeout(
-        () => this.#set(false),
-        heartbeat?.digest === undefined ? START_MS_WITH_0_3 : START_MS,
-      );
-    else if (this.isConfirmed && this.#timer === undefined) this.#awaitHeartbeat();
+    if (!this.#expectsConfirmations || this.#confirmedAt > Math.max(this.#comparedAt, now - timeoutMs)) return 'all';
+    if (this.#pods === undefined) return now < this.#firstReceivedAt + this.#startMs ? undefined : 'none';
+    // While the API server is away, the rules for cluster IPs are as old as the publication, so that time does not count.
+    return now < Math.max(this.#comparedAt, this.#apiAwayAt) + timeoutMs ? this.#pods : 'none';
   }
 
-  close(): void {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
-    this.#decide();
+  #logChange(before: ConfirmedPods | undefined, pods: ConfirmedPods | undefined): void {
+    const { log } = this.options;
+    if (pods === before) return;
+    if (pods === 'none') {
+      log.warn({ effect: WITHOUT_PODS, fix: 'check the server Pods' }, 'no leader confirms the endpoints');
+    } else if (pods === 'all') {
+      if (before !== undefined) log.info('a leader has confirmed the endpoints');
+    } else if (typeof before !== 'object') {
+      log.info({ effect: 'withdrawn addresses are disabled' }, "comparing the endpoints with a server's watch");
+    }
   }
+}
 
-  #confirm(expires = true): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    this.#set(true);
-    if (expires) this.#awaitHeartbeat();
-  }
-
-  /** While the API server is away, the rules for cluster IPs are as old as the publication, so that time does not count. */
-  #awaitHeartbeat(missed = 0): void {
-    if (this.#isClosed) return;
-    const check = async (): Promise<void> => {
-      const count = missed + Number(await this.options.probe());
-      if (this.#timer !== timer) return;
-      if (count < MISSED_HEARTBEATS) this.#awaitHeartbeat(count);
-      else this.#set(false);
-    };
-    const timer = setTimeout(() => void check(), missed === 0 ? 2 * HEARTBEAT_MS : HEARTBEAT_MS);
-    this.#timer = timer;
-  }
-
-  #set(isConfirmed: boolean): void {
-    if (isConfirmed === this.#isConfirmed || this.#isClosed) return;
-    const { log, onChange } = this.options;
-    if (!isConfirmed) log.warn({ effect: EFFECT, fix: 'check the server Pods' }, 'no leader confirms the endpoints');
-    else if (this.#isConfirmed === false) log.info('a leader has confirmed the endpoints');
-    this.#isConfirmed = isConfirmed;
-    this.#vouched = undefined;
-    this.#decide();
-    onChange();
-  }
+function remember(times: Map<string, number>, digest: string, at: number): void {
+  setLast(times, digest, at);
+  const [oldest] = times.keys();
+  if (oldest !== undefined && times.size > MAX_DIGESTS) times.delete(oldest);
 }

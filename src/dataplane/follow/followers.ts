@@ -8,7 +8,7 @@ import { type EndpointSlice, endpointSlices, originOf } from '../../cluster/clie
 import { inPool } from '../../util/pool.js';
 import { messageOf } from '../../util/system-error.js';
 
-/** The response of `rendergate follow` at `/occurrence`. It is sent over plain HTTP, so it must contain no secrets. */
+/** What `rendergate follow` says on the stream and at `/occurrence`. That is plain HTTP, so it must contain no secrets. */
 export interface FollowerReport {
   /** The last one received, even if HAProxy refused it. Undefined before the first, and while one is being applied. */
   readonly occurrence?: string | undefined;
@@ -29,6 +29,10 @@ export interface FollowersOptions {
   readonly namespace: string;
   /** The Service whose EndpointSlices give the addresses and the port of `rendergate follow`. */
   readonly service: string;
+  /** Those EndpointSlices, from a watch. They are listed while it returns undefined. */
+  readonly watched?: () => readonly EndpointSlice[] | undefined;
+  /** Followers that are connected report by themselves. The others are asked. */
+  readonly stream?: { reportOf(follower: FollowerIdentity): FollowerReport | undefined };
   /** The timeout of each request, 2 s by default. */
   readonly limitMs?: number;
 }
@@ -50,11 +54,20 @@ export interface FollowerState {
 /** The digests of the acceptable occurrences, oldest first. More may be published during a request. */
 type AwaitedDigests = () => readonly (string | undefined)[];
 
-interface Follower {
+export interface FollowerIdentity {
   /** The Pod's name, or else its address. */
+  readonly name: string | undefined;
+  readonly address: string | undefined;
+  /** Its health port. */
+  readonly port: number | undefined;
+}
+
+interface Follower extends FollowerIdentity {
   readonly name: string;
   readonly origin: string;
   readonly isServing: boolean;
+  /** What it has reported on the stream. */
+  readonly report?: FollowerReport | undefined;
 }
 
 const LIMIT_MS = 2_000;
@@ -79,6 +92,13 @@ const reportSchema = z.object({
 export class Followers {
   constructor(private readonly options: FollowersOptions) {}
 
+  /** Pods that start or terminate count too, because they would read the Secrets. */
+  get areAllConnected(): boolean {
+    const { watched, stream } = this.options;
+    const all = (watched?.() ?? []).flatMap(identitiesIn);
+    return all.length > 0 && all.every((follower) => stream?.reportOf(follower) !== undefined);
+  }
+
   /** Never rejects, and returns early when the signal aborts. The list is empty if there are no followers. */
   async ask(awaited: AwaitedDigests, signal: AbortSignal): Promise<readonly FollowerState[]> {
     const { namespace, service, limitMs = LIMIT_MS } = this.options;
@@ -97,10 +117,19 @@ export class Followers {
   }
 
   async #followers(signal: AbortSignal): Promise<readonly Follower[]> {
-    const { client, namespace, service: name } = this.options;
-    const slices = await endpointSlices(client, { namespace, name }, signal);
-    return slices.flatMap(followersIn);
+    const { client, namespace, service: name, watched, stream } = this.options;
+    const slices = watched?.() ?? (await endpointSlices(client, { namespace, name }, signal));
+    return slices.flatMap(followersIn).map((follower) => ({ ...follower, report: stream?.reportOf(follower) }));
   }
+}
+
+function identitiesIn({ ports, endpoints }: EndpointSlice): readonly FollowerIdentity[] {
+  const port = ports?.[0]?.port;
+  return (endpoints ?? []).map(({ addresses, targetRef }) => ({
+    name: targetRef?.name,
+    address: addresses?.[0],
+    port,
+  }));
 }
 
 /** Pods without the port run an older version, which follows but cannot report. */
@@ -112,7 +141,7 @@ function followersIn({ ports, endpoints }: EndpointSlice): readonly Follower[] {
     const origin = originOf('http', address, port);
     // Unlike `ready`, `serving` is accurate even if the Service has `publishNotReadyAddresses`.
     const isServing = (conditions.serving ?? conditions.ready) !== false;
-    return [{ name: targetRef?.name ?? new URL(origin).host, origin, isServing }];
+    return [{ name: targetRef?.name ?? new URL(origin).host, address, port, origin, isServing }];
   });
 }
 
@@ -142,12 +171,12 @@ async function statesOf(
 
 async function stateOf(
   agent: Agent,
-  { name, origin }: Follower,
+  { name, origin, report: streamed }: Follower,
   awaited: AwaitedDigests,
   signal: AbortSignal,
 ): Promise<FollowerState> {
   try {
-    const report = await within(signal, reportOf(agent, origin, signal));
+    const report = streamed ?? (await within(signal, reportOf(agent, origin, signal)));
     const { problem, reloading, version } = report;
     const position = positionOf(report, awaited());
     const running = version === undefined ? undefined : { pod: name, version };

@@ -22,7 +22,7 @@ const MISALIGNED = 'the parts in the index do not form a list of files; restart 
 
 /**
  * Turns indexes into publications, and fetches and parses only new parts. It holds the last decoded occurrence and the
- * parts of the one in progress. A publication is valid until the next call.
+ * parts of the one in progress. A publication is valid until another call succeeds.
  */
 export class OccurrenceDecoder {
   readonly #parts = new Map<string, DecodedPart>();
@@ -39,14 +39,9 @@ export class OccurrenceDecoder {
     const parts = await cached(this.#parts, index, async (digest) => decodePart(await this.fetch(digest)));
     const groups = groupsOf(index, parts);
     const [added, dropped] = [filesOnlyIn(groups, this.#groups), filesOnlyIn(this.#groups, groups)];
+    this.#assertDistinct(added, dropped);
     for (const { name } of dropped) this.#files.delete(name);
-    for (const file of added) {
-      if (this.#files.has(file.name)) {
-        this.#reset();
-        throw new Error(`the file ${file.name} is listed twice`);
-      }
-      this.#files.set(file.name, file);
-    }
+    for (const file of added) this.#files.set(file.name, file);
     const removed = dropped.map(({ name }) => name).filter((name) => !this.#files.has(name));
     const [base, version] = [this.#version, index.digest];
     this.#groups = groups;
@@ -62,10 +57,21 @@ export class OccurrenceDecoder {
     };
   }
 
+  #assertDistinct(added: readonly DecodedFile[], dropped: readonly DecodedFile[]): void {
+    const freed = new Set(dropped.map(({ name }) => name));
+    const seen = new Set<string>();
+    for (const { name } of added) {
+      const isKept = this.#files.has(name) && !freed.has(name);
+      if (isKept || seen.has(name)) throw new Error(`the file ${name} is listed twice`);
+      seen.add(name);
+    }
+  }
+
   async #decodeUnaligned(index: OccurrenceIndex): Promise<Publication> {
-    this.#reset();
     const parts = await cached(this.#unalignedParts, index, this.fetch);
-    return publicationOf(parseFiles(Buffer.concat(parts).toString('utf8')));
+    const files = parseFiles(Buffer.concat(parts).toString('utf8'));
+    this.#reset();
+    return publicationOf(files);
   }
 
   #reset(): void {

@@ -1,173 +1,147 @@
 import type { Logger } from 'pino';
-import type { ApiClient } from '../../cluster/client/api-client.js';
 import { hasStatus } from '../../cluster/client/api-error.js';
-import { honorRetryAfter } from '../../cluster/client/retry-after.js';
 import { Backoff } from '../../util/backoff.js';
+import { MAX_TIMER_MS } from '../../util/max-timer.js';
 import { Notifier } from '../../util/notifier.js';
-import { followObject } from '../../cluster/watch/follow-object.js';
-import { indexText, type OccurrenceIndex, parseIndex, partName, unpackPart } from '../publish/published-occurrence.js';
-import type { Publication } from '../publish/publication.js';
-import type { EndpointConfirmation } from './endpoint-confirmation.js';
-import { OccurrenceDecoder } from './occurrence-decoder.js';
-import type { Reflector } from '../../cluster/watch/reflector.js';
-import { UNCONFIRMED, withoutPodAddresses } from './without-pod-addresses.js';
 import { messageOf } from '../../util/system-error.js';
+import type { Publication } from '../publish/publication.js';
+import type { OccurrenceIndex } from '../publish/published-occurrence.js';
+import { OccurrenceDecoder } from './occurrence-decoder.js';
+import { type ConfirmedPods, UNCONFIRMED, withConfirmedPods } from './without-pod-addresses.js';
+
+export interface OccurrenceSource {
+  /** The occurrence to run. It is the same object for as long as it does not change. */
+  newest(): OccurrenceIndex | undefined;
+  /** Rejects unless the part has this digest. */
+  part(digest: string, signal: AbortSignal): Promise<Buffer>;
+  /** All parts of this occurrence have arrived. */
+  received?(index: OccurrenceIndex): void;
+  readonly problem: string | undefined;
+}
 
 export interface OccurrenceFollowerOptions {
-  readonly client: ApiClient;
-  readonly namespace: string;
-  readonly secret: string;
-  readonly log: Logger;
-  /** Without it, Pod addresses are always used. */
-  readonly confirmation?: Pick<EndpointConfirmation, 'decided' | 'isConfirmed' | 'received'> | undefined;
+  readonly source: OccurrenceSource;
+  /** The Pod addresses to use of the occurrence that was received last. Nothing is applied while that is undefined. */
+  readonly confirmedPods: () => ConfirmedPods | undefined;
   /** Applies a complete occurrence. Calls do not overlap, and a failed one is retried. */
   readonly apply: (publication: Publication, index: OccurrenceIndex) => Promise<void>;
+  readonly log: Pick<Logger, 'info' | 'warn'>;
 }
 
-const NO_INDEX =
-  'the index Secret has no index that this version of rendergate can read; run the same version as the server';
-
-interface IndexSecret {
-  readonly data?: Readonly<Record<string, string>>;
+interface Applied {
+  readonly index: OccurrenceIndex;
+  readonly pods: ConfirmedPods;
+  /** The digest of haproxy.cfg, if servers had to be disabled in it. */
+  readonly variant: string | undefined;
 }
 
-/**
- * Follows what a SecretPublisher publishes. It applies only complete occurrences, verified by digest. While the API
- * server is unreachable or the Secrets are invalid, the last one stays in use.
- */
+/** Applies only complete occurrences, verified by digest. While the newest cannot be fetched, the last one stays in use. */
 export class OccurrenceFollower {
-  #wanted: OccurrenceIndex | undefined;
-  #running: OccurrenceIndex | undefined;
-  #runsConfirmed = true;
-  readonly #decoder = new OccurrenceDecoder((digest) => this.#part(digest, this.#closing.signal));
-  #problem: string | undefined = 'no configuration has been published yet';
+  readonly #decoder = new OccurrenceDecoder((digest) => this.options.source.part(digest, this.#closing.signal));
+  #received: { readonly index: OccurrenceIndex; readonly publication: Publication } | undefined;
+  #applied: Applied | undefined;
+  /** False after a write that failed, which may have switched the directory. */
+  #isWritten = false;
+  #problem: string | undefined;
   #wasForbidden = false;
+  #inputs: readonly unknown[] = [];
   #work: Promise<void> | undefined;
-  readonly #backoff = new Backoff();
-  readonly #newer = new Notifier();
+  readonly #changed = new Notifier();
   readonly #closing = new AbortController();
-  readonly #reflector: Reflector;
-  readonly #client: Pick<ApiClient, 'json'>;
   #resolveTaken: () => void = () => undefined;
   /** Resolves once the first occurrence is applied. */
   readonly taken = new Promise<void>((resolve) => (this.#resolveTaken = resolve));
 
-  constructor(private readonly options: OccurrenceFollowerOptions) {
-    const { client, namespace, secret, log } = options;
-    this.#client = honorRetryAfter(client);
-    this.#reflector = followObject<IndexSecret>({
-      ...{ client, log, untilListed: 'there is no configuration yet' },
-      object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: secret, namespace },
-      onObject: (object) => this.#onIndex(object),
-    });
-  }
+  constructor(private readonly options: OccurrenceFollowerOptions) {}
 
   /** The last occurrence that was applied. */
   get running(): OccurrenceIndex | undefined {
-    return this.#running;
+    return this.#applied?.index;
+  }
+
+  get hasDisabledPods(): boolean {
+    return this.#applied?.variant !== undefined;
   }
 
   /** Why the newest occurrence is not applied or cannot be read, if so. */
   get problem(): string | undefined {
-    return this.#problem ?? this.#reflector.problem;
+    return this.#problem ?? (this.#applied === undefined ? 'no configuration has been published yet' : undefined);
   }
 
   /** Whether that is for lack of a permission. */
   get isForbidden(): boolean {
-    return this.#problem === undefined ? this.#reflector.lacksPermission : this.#wasForbidden;
+    return this.#wasForbidden;
   }
 
-  start(): void {
-    this.#reflector.start();
+  /** Call when the source or the confirmation may have changed. Only a change ends the wait after a failure. */
+  refresh(): void {
+    const { source, confirmedPods } = this.options;
+    const inputs = [source.newest(), source.problem, confirmedPods()];
+    if (inputs.every((input, at) => input === this.#inputs[at])) return;
+    this.#inputs = inputs;
+    this.#changed.notify();
+    this.#work ??= this.#run();
   }
 
   async close(): Promise<void> {
     this.#closing.abort();
-    await this.#reflector.close();
     await this.#work;
   }
 
-  #onIndex(index: IndexSecret | undefined): void {
-    if (index === undefined) return this.#failed('the index Secret does not exist');
-    const before = this.#wanted;
-    try {
-      this.#wanted = parseIndex(decoded(index.data?.['index.json']).toString('utf8'));
-    } catch {
-      return this.#failed(NO_INDEX);
-    }
-    if (before !== undefined && indexText(before) !== indexText(this.#wanted)) this.#newer.notify();
-    this.options.confirmation?.received(this.#wanted.digest);
-    this.refresh();
-  }
-
-  /** Call when the confirmation has changed. */
-  refresh(): void {
-    this.#work ??= this.#applyNewest().finally(() => (this.#work = undefined));
-  }
-
-  async #applyNewest(): Promise<void> {
+  async #run(): Promise<void> {
     const { signal } = this.#closing;
-    const { confirmation, apply } = this.options;
-    if (confirmation !== undefined && this.#running === undefined) await this.#fetchAhead();
-    await confirmation?.decided;
-    while (!signal.aborted && this.#wanted !== undefined) {
-      // Read together: a confirmation does not hold for an earlier occurrence.
-      const [index, isConfirmed] = [this.#wanted, confirmation?.isConfirmed ?? true];
-      if (index.digest === this.#running?.digest && isConfirmed === this.#runsConfirmed)
-        return this.#markApplied(index);
-      try {
-        const publication = await this.#decoder.decode(index);
-        if (isConfirmed) await apply(publication, index);
-        else await apply(withoutPodAddresses(publication), { ...index, occurrence: index.occurrence + UNCONFIRMED });
-        this.#runsConfirmed = isConfirmed;
-        this.#markApplied(index);
-      } catch (error) {
-        if (signal.aborted) return;
-        this.#wasForbidden = hasStatus(error, 403);
-        this.#failed(messageOf(error));
-        // A newer index ends the wait at once.
-        await this.#newer.wait(this.#backoff.next(), signal);
-      }
+    const backoff = new Backoff();
+    await this.#changed.wait(0, signal);
+    while (!signal.aborted) {
+      const errors: unknown[] = [];
+      await this.#receive().catch((error: unknown) => errors.push(error));
+      // Even if the newest is out of reach, the one in use must lose the addresses that are no longer confirmed.
+      await this.#apply().catch((error: unknown) => errors.push(error));
+      if (signal.aborted) return;
+      this.#report(errors[0]);
+      if (errors.length === 0) backoff.reset();
+      await this.#changed.wait(errors.length === 0 ? MAX_TIMER_MS : backoff.next(), signal);
     }
   }
 
-  /** Uses the wait for the first heartbeat. A failure is reported when the occurrence is decoded again. */
-  async #fetchAhead(): Promise<void> {
-    if (this.#wanted !== undefined) await this.#decoder.decode(this.#wanted).catch(() => undefined);
+  async #receive(): Promise<void> {
+    const { source } = this.options;
+    const index = source.newest();
+    const before = this.#received;
+    if (index === undefined || index === before?.index) return;
+    const publication = index.digest === before?.index.digest ? before.publication : await this.#decoder.decode(index);
+    this.#received = { index, publication };
+    source.received?.(index);
   }
 
-  #markApplied(index: OccurrenceIndex): void {
-    if (this.#running?.digest !== index.digest)
-      this.options.log.info(
-        { occurrence: index.occurrence, digest: index.digest.slice(0, 16) },
-        'published configuration written',
-      );
-    this.#running = index;
-    this.#problem = undefined;
-    this.#backoff.reset();
+  async #apply(): Promise<void> {
+    const { confirmedPods, apply, log } = this.options;
+    const pods = confirmedPods();
+    if (this.#received === undefined || pods === undefined || this.#closing.signal.aborted) return;
+    const { index } = this.#received;
+    const before = this.#isWritten ? this.#applied : undefined;
+    if (index === before?.index && pods === before.pods) return;
+
+    const { publication, variant } = await withConfirmedPods(this.#received.publication, pods);
+    const isNew = index.digest !== before?.index.digest;
+    if (isNew || variant !== before.variant) {
+      const suffix = variant === undefined && pods !== 'none' ? '' : UNCONFIRMED;
+      this.#isWritten = false;
+      await apply(publication, { ...index, occurrence: index.occurrence + suffix });
+      this.#isWritten = true;
+    }
+    this.#applied = { index, pods, variant };
+    const { occurrence, digest } = index;
+    if (isNew) log.info({ occurrence, digest: digest.slice(0, 16) }, 'published configuration written');
     this.#resolveTaken();
   }
 
-  async #part(digest: string, signal: AbortSignal): Promise<Buffer> {
-    const { namespace, secret } = this.options;
-    const path = `/api/v1/namespaces/${namespace}/secrets/${partName(secret, digest)}`;
-    const { data } = await this.#client.json<{ readonly data?: Readonly<Record<string, string>> }>({ path, signal });
-    return unpackPart(decoded(data?.['part']), digest);
-  }
-
-  #failed(problem: string): void {
-    if (problem === this.#problem) return;
+  #report(error: unknown): void {
+    const problem = error === undefined ? this.options.source.problem : messageOf(error);
+    const isNew = problem !== undefined && problem !== this.#problem;
     this.#problem = problem;
-    const { namespace, secret, log } = this.options;
-    const effect =
-      this.#running === undefined ? 'there is no configuration yet' : 'the previous configuration stays in use';
-    log.warn(
-      { secret: `${namespace}/${secret}`, problem, effect },
-      'cannot fetch or write the published configuration',
-    );
+    this.#wasForbidden = hasStatus(error, 403);
+    const effect = this.#applied ? 'the previous configuration stays in use' : 'there is no configuration yet';
+    if (isNew) this.options.log.warn({ problem, effect }, 'cannot fetch or write the published configuration');
   }
-}
-
-function decoded(value: string | undefined): Buffer {
-  return Buffer.from(value ?? '', 'base64');
 }

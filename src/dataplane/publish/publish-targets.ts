@@ -1,9 +1,13 @@
 import { type FileChange, mergeChanges } from './file-change.js';
 import type { Publisher } from './publish-directory.js';
-import type { SecretPublisher } from './secret-publisher.js';
+import type { Publication } from './publication.js';
 
 /** A destination besides the output directory. */
-export type PublishTarget = Pick<SecretPublisher, 'publish' | 'isIntact'>;
+export interface PublishTarget {
+  publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<unknown>;
+  /** Whether the last publication still exists. */
+  isIntact(signal: AbortSignal): Promise<boolean>;
+}
 
 /** Publishes to the directory and then to each target. If one fails, the caller repeats the whole publication. */
 export function withTargets(

@@ -18,6 +18,8 @@ export interface OccurrenceIndex {
    * at any byte, and ignore this field.
    */
   readonly aligned: boolean;
+  /** Orders publications: by the leader's term, and then within it. Releases up to 0.4 neither write nor read it. */
+  readonly position?: { readonly term: number; readonly sequence: number };
 }
 
 /** A Secret holds at most 1 MiB, so even an incompressible part fits. */
@@ -33,6 +35,7 @@ const indexSchema = z.object({
     .min(1)
     .max(MAX_PARTS),
   aligned: z.boolean().default(false),
+  position: z.object({ term: z.number(), sequence: z.number() }).optional(),
 });
 
 export function alignedIndex(occurrence: string, parts: readonly string[]): OccurrenceIndex {
@@ -52,9 +55,9 @@ export function parseFiles(json: string): readonly OccurrenceFile[] {
   }
 }
 
-/** Compresses a part for its Secret. */
+/** Compresses a part for its Secret and the stream. */
 export function packPart(part: Buffer): Promise<Buffer> {
-  return promisify(gzip)(part);
+  return promisify(gzip)(part, { chunkSize: PART_BYTES.least });
 }
 
 /** Throws if the part does not have this digest. */
@@ -67,14 +70,14 @@ export async function unpackPart(packed: Buffer, digest: string): Promise<Buffer
   return part;
 }
 
-export function indexText({ occurrence, parts, aligned }: OccurrenceIndex): string {
-  return JSON.stringify({ occurrence, parts, aligned });
+export function indexText({ occurrence, parts, aligned, position }: OccurrenceIndex): string {
+  return JSON.stringify({ occurrence, parts, aligned, position });
 }
 
 /** Throws if the text is not a valid index. */
 export function parseIndex(text: string): OccurrenceIndex {
-  const { occurrence, parts, aligned } = indexSchema.parse(JSON.parse(text));
-  return indexOf(occurrence, parts, aligned);
+  const { occurrence, parts, aligned, position } = indexSchema.parse(JSON.parse(text));
+  return { ...indexOf(occurrence, parts, aligned), ...(position && { position }) };
 }
 
 function indexOf(occurrence: string, parts: readonly string[], aligned: boolean): OccurrenceIndex {

@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import type { ApiCall, ApiClient } from '../../cluster/client/api-client.js';
 import { ApiError, hasStatus, ignoreMissing } from '../../cluster/client/api-error.js';
 import { honorRetryAfter } from '../../cluster/client/retry-after.js';
-import { type EncodedOccurrence, OccurrenceEncoder } from './occurrence-encoder.js';
+import { OccurrenceEncoder } from './occurrence-encoder.js';
 import type { Publication } from './publication.js';
 import { indexText, type OccurrenceIndex, packPart, parseIndex, partName } from './published-occurrence.js';
 import { messageOf } from '../../util/system-error.js';
@@ -16,6 +16,9 @@ export interface SecretPublisherOptions {
   readonly secret: string;
   readonly log: Pick<Logger, 'warn'>;
 }
+
+/** Reads a packed part, by its digest. */
+export type PackedParts = ReadonlyMap<string, () => Promise<Buffer>>;
 
 interface Metadata {
   readonly name: string;
@@ -68,20 +71,28 @@ export class SecretPublisher {
 
   /** Rejects if the index was not written, also because the signal aborted. Followers then keep their configuration. */
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<{ readonly path: string }> {
-    const result = this.#queue.then(() => this.#publish(publication, occurrence, signal));
+    return this.#enqueue(async () => {
+      const { index, parts } = await this.#encoder.encode(publication, occurrence);
+      const packed = new Map([...parts].map(([digest, read]) => [digest, () => read().then(packPart)]));
+      return this.#store(index, packed, signal);
+    });
+  }
+
+  /** The same for an occurrence that is already encoded. */
+  async store(index: OccurrenceIndex, parts: PackedParts, signal: AbortSignal): Promise<void> {
+    await this.#enqueue(() => this.#store(index, parts, signal));
+  }
+
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(work);
     this.#queue = result.catch(() => undefined);
     return result;
   }
 
-  async #publish(
-    publication: Publication,
-    occurrence: string,
-    signal?: AbortSignal,
-  ): Promise<{ readonly path: string }> {
+  async #store(index: OccurrenceIndex, parts: PackedParts, signal?: AbortSignal): Promise<{ readonly path: string }> {
     const { namespace, secret } = this.options;
     const path = `secret ${namespace}/${secret}`;
     try {
-      const { index, parts } = await this.#encoder.encode(publication, occurrence);
       const stored = await this.#readIndex(signal);
       const { names: existing, listedAt } = await this.#takeInventory(stored, signal);
       await this.#writeParts(parts, new Set(existing), signal);
@@ -94,7 +105,7 @@ export class SecretPublisher {
       await this.#remove(old, index, signal).catch((error: unknown) => this.#logNotRemoved(error, signal));
       return { path };
     } catch (error) {
-      throw new Error(`Cannot publish ${occurrence} to ${path}: ${explain(error, namespace)}`, { cause: error });
+      throw new Error(`Cannot publish ${index.occurrence} to ${path}: ${explain(error, namespace)}`, { cause: error });
     }
   }
 
@@ -121,15 +132,11 @@ export class SecretPublisher {
     return isOurs && now - known.listedAt < RELIST_MS ? known : { names: await this.#names(signal), listedAt: now };
   }
 
-  async #writeParts(
-    parts: EncodedOccurrence['parts'],
-    existing: ReadonlySet<string>,
-    signal: AbortSignal | undefined,
-  ): Promise<void> {
+  async #writeParts(parts: PackedParts, existing: ReadonlySet<string>, signal: AbortSignal | undefined): Promise<void> {
     for (const [digest, read] of parts) {
       const name = partName(this.options.secret, digest);
       if (existing.has(name)) continue;
-      const data = { part: (await packPart(await read())).toString('base64') };
+      const data = { part: (await read()).toString('base64') };
       const body = { ...this.#secret({ name }), immutable: true, data };
       await this.#call({ method: 'POST', path: this.#path(), body }, signal).catch(async (error: unknown) => {
         if (!hasStatus(error, 409)) throw error;

@@ -1,7 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { AdaptiveTimeout } from '../../util/adaptive-timeout.js';
 import { Backoff } from '../../util/backoff.js';
+import { Notifier } from '../../util/notifier.js';
 import type { Followers, FollowerState } from '../follow/followers.js';
 import type { Reloader } from './reload.js';
 
@@ -9,6 +9,8 @@ export interface FollowersReloaderOptions {
   readonly followers: Pick<Followers, 'ask'>;
   /** Digest of the occurrence that is published now. */
   readonly published: () => string | undefined;
+  /** Notified when a follower comes, goes or reports. */
+  readonly changed?: Notifier;
   /** The minimum timeout for a follower to fetch it, 30 s by default. It grows when followers need longer. */
   readonly timeoutMs?: number;
   /** How long to wait for a follower that does not answer, 5 s by default. */
@@ -21,7 +23,7 @@ export interface FollowersReloaderOptions {
 const TIMEOUT_MS = 30_000;
 /** Long enough for a container to restart. */
 const LATE_MS = 5_000;
-/** Most followers have reloaded by the third poll. Slower ones are polled less often. */
+/** For followers without the stream. Most have reloaded by the third poll. Slower ones are polled less often. */
 const POLLING = { firstMs: 100, maxMs: 1_000 };
 
 /**
@@ -61,6 +63,7 @@ export class FollowersReloader implements Reloader {
   async #wait(signal: AbortSignal): Promise<void> {
     this.#awaited.splice(0, this.#awaited.length - 1);
     const digests = () => this.#awaited.map(({ digest }) => digest);
+    const { changed = new Notifier() } = this.options;
     const began = performance.now();
     let progressAt = began;
     for (const backoff = new Backoff(POLLING); ;) {
@@ -74,7 +77,8 @@ export class FollowersReloader implements Reloader {
         this.#reportVersions(states);
         return others.length === 0 ? this.#succeed(states, now - began) : this.#fail(others);
       }
-      await delay(backoff.next(), undefined, { signal });
+      await changed.wait(backoff.next(), signal);
+      signal.throwIfAborted();
     }
   }
 

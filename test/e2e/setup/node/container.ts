@@ -9,6 +9,7 @@ import { systemErrorCode } from '../../../../src/util/system-error.js';
 import { findHaproxy } from '../../../cases/checker-shim.js';
 import type { Image } from '../images.js';
 import { environmentOf, expand, unsupported } from './environment.js';
+import { HOSTS_FILE } from './hosts-file.js';
 import type { PodNetwork } from './network.js';
 import type { Volume } from './volumes.js';
 
@@ -128,6 +129,8 @@ function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
     ...BASE_IMAGE.flatMap((path) => bind(path, path, '--ro-bind-try')),
     ...bind(dirname(dirname(process.execPath)), '/opt/node'),
     ...bind('/run/resolv.conf', '/etc/resolv.conf'),
+    ...bind('/run/host.conf', '/etc/host.conf'),
+    ...bind(HOSTS_FILE, '/etc/hosts'),
     ...['--proc', '/proc', '--dev', '/dev', '--chmod', '1777', '/dev/shm', '--perms', '1777', '--dir', '/tmp'],
     ...image.files.flatMap(({ source, target }) => bind(source, target)),
     ...mounts,

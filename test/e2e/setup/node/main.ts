@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { V1ConfigMap, V1EndpointSlice, V1Pod, V1Secret, V1Service } from '@kubernetes/client-node';
 import { findAssets } from '../assets.js';
 import { startControlPlane } from '../control-plane.js';
+import { writeHostsFile } from './hosts-file.js';
 import { KUBELET_PORT, startLogServer } from './log-server.js';
 import { createNodeNetwork, NODE_IP, NODE_NAME, SERVICE_RANGE } from './network.js';
 import { NodeApi } from './node-api.js';
@@ -24,6 +25,9 @@ process.umask(0o022);
 
 createNodeNetwork();
 writeFileSync('/run/resolv.conf', `nameserver ${NODE_IP}\n`);
+// Without it, only the first address of a name is returned.
+writeFileSync('/run/host.conf', 'multi on\n');
+writeHostsFile([]);
 const certificates = join(directory, 'pki');
 const { kubeconfig } = await startControlPlane(
   assets,
@@ -60,6 +64,8 @@ const secrets = api.informer<V1Secret>('/api/v1/secrets');
 const slices = api.informer<V1EndpointSlice>('/apis/discovery.k8s.io/v1/endpointslices');
 const services = api.informer<V1Service>('/api/v1/services');
 const pods = api.informer<V1Pod>('/api/v1/pods');
+
+slices.on('change', () => writeHostsFile(slices.list()));
 
 const proxy = new Services(api, slices);
 services.on('add', (service) => void proxy.update(service));

@@ -1,0 +1,88 @@
+import { firstOf } from '../../util/limited-signal.js';
+import { type OccurrenceIndex, unpackPart } from '../publish/published-occurrence.js';
+import { PART_PATH } from '../stream/messages.js';
+import type { StreamClient } from '../stream/stream-client.js';
+import type { LocalCopy } from './local-copy.js';
+import type { OccurrenceSource } from './occurrence-follower.js';
+import type { PublicationOrder } from './publication-order.js';
+import type { SecretSource } from './secret-source.js';
+
+export interface CombinedSourceOptions {
+  readonly stream: StreamClient;
+  readonly secrets: SecretSource;
+  readonly copy: LocalCopy | undefined;
+  readonly order: PublicationOrder;
+  readonly onReceived: (index: OccurrenceIndex) => void;
+}
+
+/** A starting proxy waits this long for the servers, before it takes Secrets that may be behind. */
+const CONNECT_MS = 2_000;
+
+/** The newest occurrence of the stream, the Secrets and the local copy. A part can come from any, since its digest names it. */
+export class CombinedSource implements OccurrenceSource {
+  #restored: OccurrenceIndex | undefined;
+  #waitsUntil = performance.now() + CONNECT_MS;
+  /** Ends the requests to the API server when a leader connects. They may hang, and would hold up the stream. */
+  #withoutLeader: AbortController | undefined;
+
+  constructor(private readonly options: CombinedSourceOptions) {
+    this.#restored = options.copy?.readIndex();
+  }
+
+  get problem(): string | undefined {
+    const { stream, secrets } = this.options;
+    return stream.pool.leaders.length > 0 ? undefined : secrets.problem;
+  }
+
+  leaderConnected(): void {
+    this.#withoutLeader?.abort();
+    this.#withoutLeader = undefined;
+  }
+
+  newest(): OccurrenceIndex | undefined {
+    const { stream, secrets, order } = this.options;
+    const streamed = stream.pool.leaders.map(({ state }) => state?.index);
+    const stored = secrets.newest();
+    if (streamed.length > 0 || (stream.isSettled && stored !== undefined)) this.#waitsUntil = 0;
+    if (performance.now() < this.#waitsUntil) return undefined;
+    return order.choose([...streamed, stored, this.#restored].filter((index) => index !== undefined));
+  }
+
+  async part(digest: string, signal: AbortSignal): Promise<Buffer> {
+    const { copy } = this.options;
+    const kept = this.#restored && copy?.readPart(digest);
+    const restored = kept && (await unpackPart(kept, digest).catch(() => undefined));
+    if (restored !== undefined) return restored;
+    // A copy that lacks a part must not keep this proxy from the Secrets.
+    if (this.#restored?.parts.includes(digest) === true) this.#restored = undefined;
+
+    const packed = await this.#fetch(digest, signal);
+    const part = await unpackPart(packed, digest);
+    copy?.savePart(digest, packed);
+    return part;
+  }
+
+  received(index: OccurrenceIndex): void {
+    const { copy, order, onReceived } = this.options;
+    this.#restored = undefined;
+    copy?.saveIndex(index);
+    order.received(index);
+    onReceived(index);
+  }
+
+  async #fetch(digest: string, signal: AbortSignal): Promise<Buffer> {
+    const { stream, secrets } = this.options;
+    if (stream.pool.leaders.length === 0) {
+      const request = firstOf(signal, (this.#withoutLeader ??= new AbortController()).signal);
+      try {
+        return await secrets.packedPart(digest, request.signal);
+      } catch (error) {
+        if (stream.pool.leaders.length === 0) throw error;
+      } finally {
+        request.lift();
+      }
+    }
+    const requests = stream.pool.leaders.map((leader) => leader.get(PART_PATH + digest));
+    return Promise.any(requests).catch((error: AggregateError) => Promise.reject(error.errors[0] as Error));
+  }
+}

@@ -1,0 +1,41 @@
+// What servers and followers send each other over HTTP/2 (docs/internals/data-plane.md#the-stream).
+// Either end can be of a later release, so unknown fields are ignored.
+import * as z from 'zod';
+
+/** Both bodies stay open and have one JSON document on each line: FollowerReports go up, and ServerStates come down. */
+export const WATCH_PATH = '/v1/watch';
+/** Followed by a digest. The body is what the part's Secret holds. */
+export const PART_PATH = '/v1/parts/';
+/** The body is a packed EndpointTable. */
+export const ENDPOINTS_PATH = '/v1/endpoints';
+
+/** Both ends send a line in each interval. A connection is dropped after this many without one. */
+export const SILENT_INTERVALS = 10;
+
+/** The query of WATCH_PATH. */
+export const watchQuerySchema = z.object({
+  intervalMs: z.coerce.number().min(10).max(60_000),
+  /** These two match the follower to an endpoint of `--followers`. */
+  pod: z.string().default(''),
+  healthPort: z.coerce.number().default(0),
+});
+export type WatchQuery = z.infer<typeof watchQuerySchema>;
+
+export const serverStateSchema = z.object({
+  /** Present while the server leads and has published. */
+  publication: z
+    .object({
+      /** What the index Secret would hold. Left out if the previous line had the same. */
+      index: z.string().optional(),
+      /** It had the cluster's endpoints this long ago. Left out if the leader cannot tell. */
+      ageMs: z.number().min(0).optional(),
+    })
+    .optional(),
+  /** Changes with the server's EndpointTable. Left out unless its watch of EndpointSlices is live. */
+  endpointsVersion: z.string().optional(),
+});
+export type ServerState = z.infer<typeof serverStateSchema>;
+
+export function lineOf(message: object): string {
+  return `${JSON.stringify(message)}\n`;
+}

@@ -1,0 +1,127 @@
+import { once } from 'node:events';
+import { createSecureServer, type Http2SecureServer, type ServerHttp2Stream } from 'node:http2';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import type { Logger } from 'pino';
+import { messageOf } from '../../util/system-error.js';
+import type { FollowerIdentity, FollowerReport } from '../follow/followers.js';
+import type { StreamTls } from './credentials.js';
+import type { EndpointIndex } from './endpoint-table.js';
+import { FollowerWatch } from './follower-watch.js';
+import { HandshakeLimit } from './handshake-limit.js';
+import { ENDPOINTS_PATH, PART_PATH, type ServerState, WATCH_PATH, watchQuerySchema } from './messages.js';
+
+export interface StreamServerOptions {
+  readonly publication: () => ServerState['publication'];
+  readonly part: (digest: string) => Buffer | undefined;
+  /** Undefined unless the watch of EndpointSlices is live. */
+  readonly endpoints: () => Pick<EndpointIndex, 'version' | 'packed'> | undefined;
+  /** A follower has connected, has left or reports something new. */
+  readonly onFollowers: () => void;
+  readonly log: Pick<Logger, 'debug' | 'warn'>;
+}
+
+const MAX_CONCURRENT_REQUESTS = 32;
+/** In MiB: the largest part for each of those requests. */
+const MAX_SESSION_MEMORY = 32;
+
+/** Serves publications and endpoints to followers that have a client certificate. */
+export class StreamServer {
+  readonly #listener = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => this.#accept(socket));
+  readonly #handshakes = new HandshakeLimit();
+  readonly #sockets = new Set<Socket>();
+  readonly #watches = new Set<FollowerWatch>();
+  #secure: { readonly tls: StreamTls; readonly server: Http2SecureServer } | undefined;
+
+  constructor(private readonly options: StreamServerOptions) {}
+
+  get hasFollowers(): boolean {
+    return this.#watches.size > 0;
+  }
+
+  /** Returns the port. Connections are closed until there are credentials. */
+  async listen(port: number, host: string | undefined): Promise<number> {
+    await once(this.#listener.listen(port, host), 'listening');
+    this.#listener.on('error', (error) => this.options.log.warn({ problem: error.message }, 'cannot accept a proxy'));
+    return (this.#listener.address() as AddressInfo).port;
+  }
+
+  /** New credentials end all connections, so that none outlives the trust in its certificate. */
+  setTls(tls: StreamTls): void {
+    if (isDeepStrictEqual(tls, this.#secure?.tls)) return;
+    const server = createSecureServer({
+      ...tls,
+      requestCert: true,
+      rejectUnauthorized: true,
+      minVersion: 'TLSv1.3',
+      maxSessionMemory: MAX_SESSION_MEMORY,
+      settings: { maxConcurrentStreams: MAX_CONCURRENT_REQUESTS },
+    });
+    server.on('stream', (stream: ServerHttp2Stream, headers) => {
+      stream.on('error', () => undefined);
+      this.#answer(stream, headers[':path'] ?? '').catch((error: unknown) => {
+        this.options.log.debug({ problem: messageOf(error) }, 'request of a proxy ended');
+        stream.destroy();
+      });
+    });
+    this.#secure = { tls, server };
+    this.#disconnect();
+  }
+
+  /** Tells all followers of a new publication. */
+  announce(): void {
+    for (const watch of this.#watches) watch.send();
+  }
+
+  /** Undefined unless that follower is connected. */
+  reportOf({ name, address, port }: FollowerIdentity): FollowerReport | undefined {
+    const isOwn = (watch: FollowerWatch): boolean =>
+      watch.query.pod === name || (watch.address === address && watch.query.healthPort === port);
+    return [...this.#watches].findLast(isOwn)?.report;
+  }
+
+  close(): void {
+    this.#listener.close();
+    this.#disconnect();
+  }
+
+  #disconnect(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #accept(socket: Socket): void {
+    socket.on('error', () => undefined);
+    if (this.#secure === undefined || !this.#handshakes.admit(socket)) return void socket.destroy();
+    this.#sockets.add(socket);
+    socket.once('close', () => this.#sockets.delete(socket));
+    this.#secure.server.emit('connection', socket);
+  }
+
+  async #answer(stream: ServerHttp2Stream, target: string): Promise<void> {
+    const [path = '', query] = target.split('?');
+    if (path === WATCH_PATH) return this.#watch(stream, new URLSearchParams(query));
+    const body = await this.#bodyAt(path);
+    stream.respond({ ':status': body === undefined ? 404 : 200, 'content-type': 'application/gzip' });
+    stream.end(body);
+  }
+
+  async #bodyAt(path: string): Promise<Buffer | undefined> {
+    if (path === ENDPOINTS_PATH) return this.options.endpoints()?.packed();
+    return path.startsWith(PART_PATH) ? this.options.part(path.slice(PART_PATH.length)) : undefined;
+  }
+
+  async #watch(stream: ServerHttp2Stream, query: URLSearchParams): Promise<void> {
+    const { publication, endpoints, onFollowers } = this.options;
+    const state = (): ServerState => ({ publication: publication(), endpointsVersion: endpoints()?.version() });
+    const watch = new FollowerWatch(stream, watchQuerySchema.parse(Object.fromEntries(query)), state);
+    // From here on, the watch closes the connection if it falls silent.
+    if (stream.session !== undefined) this.#handshakes.authenticated(stream.session.socket);
+    this.#watches.add(watch);
+    try {
+      await watch.run(onFollowers);
+    } finally {
+      this.#watches.delete(watch);
+      onFollowers();
+    }
+  }
+}
