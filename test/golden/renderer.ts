@@ -1,4 +1,6 @@
 import { unsafeLines } from '../../src/check/check-guard.js';
+import { disablePodServers } from '../../src/dataplane/follow/without-pod-addresses.js';
+import { EndpointIndex, unpackEndpoints } from '../../src/dataplane/stream/endpoint-table.js';
 import { Executor } from '../../src/tools/validate/executor.js';
 import { parseManifests } from '../../src/manifests/manifest.js';
 import { mergePatch } from '../../src/store/merge-patch.js';
@@ -8,12 +10,23 @@ import { formatOutput, type Part, partsOf } from './output.js';
 
 interface Result {
   readonly parts: readonly Part[];
-  /** What `haproxy -c` or the playground refuses. */
+  /** What `haproxy -c`, the playground or a server that confirms Pods refuses. */
   readonly refusals: readonly string[];
 }
 
 function linesOf(files) {
   return files.find(({ name }) => name === 'haproxy.cfg').text.split('\n');
+}
+
+/** The servers that a proxy would disable although the endpoints are those that were rendered. */
+async function unconfirmedServers(files, objects) {
+  const alias = 'endpointslices';
+  const index = new EndpointIndex(alias);
+  const slices = objects.filter(({ kind }) => kind === 'EndpointSlice');
+  index.changed(slices.map((slice) => ({ alias, ...slice.metadata, text: JSON.stringify(slice) })));
+  const lines = linesOf(files);
+  const confirmed = disablePodServers(lines.join('\n'), await unpackEndpoints(await index.packed()));
+  return confirmed.split('\n').filter((line, at) => line !== lines[at]);
 }
 
 /** These settings add components, so a case cannot turn them on afterwards. */
@@ -67,6 +80,7 @@ export class GoldenRenderer {
       refusals: [
         ...(passed ? [] : ['haproxy -c fails', ...faults.map((fault) => `${fault.text}: ${fault.rendered}`)]),
         ...unsafeLines(rendered.files).map(({ line, text }) => `${text}: ${linesOf(rendered.files)[line - 1]}`),
+        ...(await unconfirmedServers(rendered.files, objects)),
       ],
     };
   }

@@ -31,6 +31,8 @@ export type Scheme = 'http' | 'https';
 export interface Upstream {
   target: Target;
   servers: Server[];
+  /** The Service that the servers belong to, if it answers in place of the target. */
+  substitute?: Target;
   /** The addresses of terminating Pods that still serve, and that `servers` leaves out because others are ready. */
   draining?: string[] | undefined;
   /** The protocol and TLS options of each server, with a leading space. */

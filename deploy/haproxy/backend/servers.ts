@@ -135,10 +135,13 @@ export function forEachEndpoint(
 }
 
 /** Tells a proxy whose Pods follow, so that any server can confirm them. src/config/shipped-contract.ts has the form. */
-export function endpointsComment({ target, servers: [first], lastResort, clusterAddress }: Upstream): SafeText {
+export function endpointsComment(upstream: Upstream): SafeText {
+  const { servers, lastResort, clusterAddress } = upstream;
+  const { namespace, service } = upstream.substitute ?? upstream.target;
+  const [first] = servers;
   if (!first || first.resolvePrefer || first.isFixed) return text``;
   const own = lastResort && clusterAddress ? text([` at ${clusterAddress}`]) : text``;
-  return text`  # endpoints of ${`${target.namespace}/${target.service}`}${own}\n`;
+  return text`  # endpoints of ${`${namespace}/${service}`}${own}\n`;
 }
 
 /**

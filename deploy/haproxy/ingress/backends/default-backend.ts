@@ -45,8 +45,14 @@ export function upstreamOrDefault(
   const other = ingressUpstream(reader, { ...ref, ...fallback }, { ...settings, serviceUpstream: false });
   return {
     // The rules follow the Service's own protocol, or a change of its endpoints would reload HAProxy.
-    upstream: { ...other, target: own.target, http2Scheme: own.http2Scheme, problem: other.problem && own.problem },
-    marker: fallbackMarker(ref.name, own.target, other.servers),
+    upstream: {
+      ...other,
+      target: own.target,
+      substitute: other.target,
+      http2Scheme: own.http2Scheme,
+      problem: other.problem && own.problem,
+    },
+    marker: fallbackMarker(ref.name, other.target, other.servers),
   };
 }
 
