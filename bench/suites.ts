@@ -66,6 +66,8 @@ const LARGE_GATEWAY_ROWS = ['hostname', 'port'].flatMap((listener) =>
 
 const PAUSE_ROWS = ['review-after-pause', 'review-after-pause-socket'];
 
+const STREAM_ROWS = ['stream-etcd-bytes', 'stream-endpoint-change'] as const;
+
 const CHURN_ROWS = ['churn-reloads', 'churn-failed-requests', 'churn-websockets-cut'];
 
 const ROUTES_LIVE_ROWS = [
@@ -190,6 +192,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   chart: {
     rows: ['chart-create-300-ms'],
     run: async () => (await import('./creation/chart-rows.js')).chartRows(),
+  },
+  stream: {
+    rows: STREAM_ROWS,
+    run: async () => (await import('./creation/stream-rows.js')).streamRows(STREAM_ROWS),
   },
   routes: {
     rows: [

@@ -1,12 +1,12 @@
 // Runs in the test cluster's network: `node chart-client-process.js load|measure SIZE`. Prints its result as JSON.
-import type { V1PodList } from '@kubernetes/client-node';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { NODE_IP } from '../../test/e2e/setup/node/network.js';
 import { until } from '../../test/support/until.js';
 import { KubeStore } from '../kube-store.js';
 import { tlsIngress } from '../tls/data.js';
 import { startPods } from '../tls/traffic.js';
-import { dependencies, inTurn, isServed, type ProxyAddress, range, timeCreate } from './applications.js';
+import { dependencies, inTurn, isServed, range, timeCreate } from './applications.js';
+import { proxyPods } from './chart-proxies.js';
 
 const SAMPLES = 15;
 const [step, size] = [process.argv[2], Number(process.argv[3])];
@@ -22,21 +22,10 @@ async function load(): Promise<object> {
 
 async function measure(): Promise<object> {
   await startPods();
-  const proxies = await proxyPods();
+  const proxies = await proxyPods(store);
   for (const proxy of proxies) await until(() => isServed(size - 1, proxy), 120_000, 'the last Ingress');
   const times = await inTurn(range(size, SAMPLES), (number) => timeCreate(store, number, proxies));
   return { times, proxies: proxies.length };
-}
-
-async function proxyPods(): Promise<ProxyAddress[]> {
-  const { items } = await store.client.json<V1PodList>({ path: '/api/v1/namespaces/rendergate/pods' });
-  const proxies = items.flatMap(({ spec, status }) => {
-    const ports = spec?.containers.find(({ name }) => name === 'haproxy')?.ports;
-    const port = (wanted: string): number => ports?.find(({ name }) => name === wanted)?.containerPort ?? 0;
-    return ports === undefined ? [] : [{ host: status?.podIP ?? '', http: port('http'), https: port('https') }];
-  });
-  if (proxies.length === 0) throw new Error('the install has no HAProxy Pod');
-  return proxies;
 }
 
 const result = await (step === 'load' ? load() : measure());

@@ -45,10 +45,14 @@ async function interruption(): Promise<never> {
 }
 
 /** Installs the chart with the image and the given values set, and waits until the webhook denies an invalid Ingress. */
-export async function installChart(cluster: TestCluster, ...values: string[]): Promise<void> {
-  cluster.pushImage('registry.example/rendergate:conformance', imageOf(PROJECT_ROOT));
+export function installChart(cluster: TestCluster, ...values: string[]): Promise<void> {
+  return installChartOf(PROJECT_ROOT, cluster, ...values);
+}
+
+export async function installChartOf(checkout: string, cluster: TestCluster, ...values: string[]): Promise<void> {
+  cluster.pushImage('registry.example/rendergate:conformance', imageOf(checkout));
   await cluster.helm([
-    ...['install', 'rendergate', join(PROJECT_ROOT, 'deploy/chart'), '-n', 'rendergate', '--create-namespace'],
+    ...['install', 'rendergate', join(checkout, 'deploy/chart'), '-n', 'rendergate', '--create-namespace'],
     '--set=image.repository=registry.example/rendergate,image.tag=conformance',
     ...values.map((value) => `--set=${value}`),
   ]);
