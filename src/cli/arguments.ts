@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import type { NamespacedName } from '../app/startup/open-publishing.js';
+import type { NamespacedName } from '../app/startup/publishing-options.js';
 import { parseAddress } from '../dataplane/stream/address.js';
 import { DNS_LABEL } from '../input/names.js';
 

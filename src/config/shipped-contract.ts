@@ -171,7 +171,7 @@ export const ENDPOINTS_COMMENT = /^[ \t]*# endpoints of (\S+)(?: at ([\da-fA-F:.
 
 /** In the JSON of haproxy.cfg: that comment, its Pods and the address of the last resort; or a DRAINING_COMMENT. */
 export const POD_LINES_IN_JSON =
-  /(\\n {2}# endpoints of [^\\"]+)((?:\\n {2}server (?!last-resort_)[^\\"]+)+)\\n {2}server last-resort_\S+ (\S+)|\\n {2}# draining [^\\"]+/g;
+  /(\\n {2}# endpoints of [^\\"]+)((?:(?:\\n)+ {2}server (?!last-resort_)[^\\"]+)+)\\n {2}server last-resort_\S+ (\S+)|\\n {2}# draining [^\\"]+/g;
 
 /** Follows the name of the main backend in that of a canary's, whose last resort can be the main one's. */
 export const CANARY_BACKEND = /_canary-[\da-f]{8}$/;

@@ -124,6 +124,23 @@ describe("a canary's Pods", () => {
   });
 });
 
+test('an unconfirmed canary uses its own cluster IP, without a reload', async () => {
+  const [service, ...slices] = serviceWithPods('shop', 'other', NEXT);
+  const ports = [{ name: 'http', port: await pod('cluster IP of the canary') }];
+  const others = [{ ...service, spec: { clusterIP: '127.0.0.1', ports } }, ...slices];
+  const paths = rule('other.test', ['Prefix', '/', 'other']);
+  paths.http.paths[0].backend.service.port = { name: 'http' };
+  others.push(ingress('shop', 'other-canary', { rules: [paths] }, { canary: 'true', ...ALL }));
+  others.push(ingress('shop', 'other', { rules: [rule('other.test', ['Prefix', '/', 'main'])] }));
+  const confirmed = await version({ others });
+  await site.deploy(confirmed);
+
+  expect(await site.publish({ ...confirmed, 'haproxy.cfg': disablePodServers(confirmed['haproxy.cfg']) })).toBe(false);
+  expect(await answers({ host: 'other.test' })).toEqual(['cluster IP of the canary']);
+  expect(await site.publish(confirmed)).toBe(false);
+  expect(await answers({ host: 'other.test' })).toEqual(['next-1', 'next-2']);
+});
+
 test.each([true, false])('both Services share a rate limit (profiles: %s)', async (backendProfiles) => {
   const limited = { main: { 'rate-limit-rpm': '2' }, canary: { 'canary-by-header': 'X-Canary' } };
   await site.deploy(await version({ ...limited, settings: { backendProfiles } }));

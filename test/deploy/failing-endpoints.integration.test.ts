@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { disablePodServers } from '../../src/dataplane/follow/without-pod-addresses.js';
+import { digestWithoutPods } from '../../src/dataplane/publish/endpoint-churn.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { makeCa } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
@@ -57,6 +58,27 @@ const untilEjected = (port, ask = answer) =>
   });
 
 beforeAll(async () => site.start(await version([dead])));
+
+describe('the published Secrets may lag', () => {
+  const outline = (output) => digestWithoutPods(Buffer.from(JSON.stringify(output)));
+  const withClusterIp = (clusterIP, pods) => {
+    const [own, ...slices] = service('web', pods);
+    return site.render([ingressClass, { ...own, spec: { ...own.spec, clusterIP } }, ...slices, ingressTo('web')]);
+  };
+
+  test.each(['127.0.0.1', 'None'])('for other Pods of a Service with the cluster IP %s', async (ip) => {
+    expect(outline(await withClusterIp(ip, [dead, replaced]))).toBe(outline(await withClusterIp(ip, [healthy])));
+  });
+
+  test.each([
+    ['a Service that loses its last Pod', () => version([])],
+    ['another cluster IP', () => withClusterIp('127.0.0.2', [healthy])],
+    ['another protocol', () => version([healthy], { 'backend-protocol': 'https' })],
+    ['an access rule', () => version([healthy], { 'allow-source-range': '192.0.2.0/24' })],
+  ])('but not for %s', async (_, changed) => {
+    expect(outline(await changed())).not.toBe(outline(await version([healthy])));
+  });
+});
 
 describe('the last resort', () => {
   test('answers while the endpoints are unconfirmed, and neither change needs a reload', async () => {

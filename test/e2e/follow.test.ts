@@ -58,11 +58,11 @@ describe('a follower of published Secrets', () => {
     scratch.remove();
   });
 
-  const serve = (config = SHIPPED_CONFIG): Promise<ServeProcess> =>
+  const serve = (config = SHIPPED_CONFIG, ...args: string[]): Promise<ServeProcess> =>
     startServe({
       config,
       output: join(scratch.path, 'out'),
-      args: ['--kubeconfig', publisher, '--publish-secret', `${NAMESPACE}/rendergate-published`],
+      args: ['--kubeconfig', publisher, '--publish-secret', `${NAMESPACE}/rendergate-published`, ...args],
     });
   const apply = (object: object): string => plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(object));
   const followed = join('followed', 'current');
@@ -160,8 +160,42 @@ describe('a follower of published Secrets', () => {
     await until(() => !holds('next.example.com'));
     await eventually(() => {
       const left = plane.mustKubectl(['get', 'secrets', '-n', NAMESPACE, '-o', 'name']).trim().split('\n');
-      expect(left.filter((name) => !/-verified|-heartbeat/.test(name)).length).toBeLessThanOrEqual(3);
+      expect(left.filter((name) => !/-verified|-heartbeat|-servers/.test(name)).length).toBeLessThanOrEqual(3);
     });
+  });
+
+  it('connects again after the credentials of the stream are rotated, damaged or deleted', async () => {
+    await server.stop();
+    server = await serve(SHIPPED_CONFIG, '--host', '127.0.0.1');
+    const { healthPort } = await follow().log.wait((line) => line['msg'] === 'listening');
+    const own = ['secret', 'rendergate-stream', '-n', 'rendergate'];
+    const generations = () => JSON.parse(atob(plane.mustKubectl(['get', ...own, '-o=jsonpath={.data.stream\\.json}'])));
+    const store = (value) =>
+      plane.mustKubectl([
+        'patch',
+        ...own,
+        '-p',
+        JSON.stringify({ stringData: { 'stream.json': JSON.stringify(value) } }),
+      ]);
+    const expectConnected = (count) =>
+      eventually(async () => {
+        const stored = generations();
+        const { tls } = JSON.parse(readFileSync(join(scratch.path, 'followed/.received/stream.json'), 'utf8'));
+        expect(stored).toHaveLength(count);
+        expect(tls.ca).toContain(stored[0].server.ca);
+        expect(stored.map(({ server }) => server.key)).not.toContain(tls.key);
+        const metrics = await (await fetch(`http://127.0.0.1:${healthPort}/metrics`)).text();
+        expect(metrics).toContain('\nrendergate_proxy_servers_connected 1');
+      });
+
+    await expectConnected(1);
+    store([{ ...generations()[0], issuedAt: Date.now() - 31 * 24 * 3_600_000 }]);
+    await expectConnected(2);
+    store([{ server: 'damaged' }]);
+    await expectConnected(1);
+    plane.mustKubectl(['delete', ...own]);
+    await expectConnected(1);
+    expect(JSON.stringify(server.log.lines)).not.toContain('PRIVATE KEY');
   });
 
   it('keeps what it has while an index names what is not there, and while nobody answers', async () => {

@@ -148,7 +148,7 @@ describe('access rights', () => {
     ]);
   });
 
-  it('write in the own namespace only Services and their record, two Secrets, the Lease, and what became of a RenderConfig', () => {
+  it('write in the own namespace only Services and their record, its Secrets, the Lease, and what became of a RenderConfig', () => {
     const rules = inNamespace('Role', 'gate')?.rules ?? [];
     expect(allowed(rules, 'create')).toEqual(['/configmaps', '/secrets', '/services', 'coordination.k8s.io/leases']);
     expect(allowed(rules, 'update')).toEqual([]);
@@ -161,6 +161,7 @@ describe('access rights', () => {
         resourceNames: ['rendergate-tls', 'rendergate-default-tls', 'rendergate-quarantine'],
         verbs: ['get', 'list', 'watch', 'patch'],
       },
+      { resources: ['secrets'], resourceNames: ['rendergate-stream'], verbs: ['get', 'list', 'watch', 'update'] },
       { resources: ['configmaps'], resourceNames: ['rendergate-config'], verbs: ['get', 'list', 'watch'] },
       { resources: ['configmaps'], resourceNames: ['rendergate-applied'], verbs: ['get', 'update'] },
       { resources: ['configmaps'], resourceNames: ['rendergate-gateways'], verbs: ['get', 'list', 'watch'] },

@@ -187,13 +187,14 @@ describe('the workloads', () => {
     expect(containers[0].ports?.map(({ containerPort }) => containerPort)).toEqual(expected);
   });
 
-  it('the network lets in reviews and probes, and out to names, API server, siblings and followers', () => {
+  it('the network lets in reviews, probes and proxies, and out to names, API server, siblings and followers', () => {
     const { ingress, egress, podSelector, policyTypes } = only<Policy>('NetworkPolicy', 'rendergate').spec;
     expect(podSelector).toEqual(deployment('rendergate').selector);
     expect(policyTypes).toEqual(['Ingress', 'Egress']);
     const numbers = (rules: Policy['spec']['egress']): number[][] =>
       rules.map(({ ports }) => ports.map(({ port }) => port));
-    expect(numbers(ingress)).toEqual([[8443, 8081]]);
+    expect(numbers(ingress)).toEqual([[8443, 8081], [8444]]);
+    expect(ingress[1].from).toEqual([{ podSelector: deployment('rendergate-haproxy').selector }]);
     expect(numbers(egress)).toEqual([[53, 53], [443, 6443, 8443, 16443], [8443], [8081]]);
     expect(egress[2]?.to).toEqual([{ podSelector }]);
     expect(egress[3]?.to).toEqual([{ podSelector: deployment('rendergate-haproxy').selector }]);

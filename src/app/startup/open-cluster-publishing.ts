@@ -18,7 +18,7 @@ import { Notifier } from '../../util/notifier.js';
 import { ownNamespace } from '../../util/own-namespace.js';
 import { messageOf } from '../../util/system-error.js';
 import { UsageError } from '../../util/usage-error.js';
-import type { NamespacedName, PublishFlags, Publishing, PublishObservers } from './open-publishing.js';
+import type { NamespacedName, PublishFlags, Publishing, PublishObservers } from './publishing-options.js';
 
 /** Opens what `--publish-secret` stands for: the stream, the Secrets and the heartbeat. */
 export async function openClusterPublishing(

@@ -3,7 +3,7 @@ import type { ApiClient } from '../../cluster/client/api-client.js';
 import { directoryStore } from '../../dataplane/fallback/directory-store.js';
 import { Fallback } from '../../dataplane/fallback/fallback.js';
 import { ownNamespace } from '../../util/own-namespace.js';
-import type { PublishFlags } from './open-publishing.js';
+import type { PublishFlags } from './publishing-options.js';
 
 /** Keeps the last fully checked output wherever the newest one is published. */
 export async function openFallback(flags: PublishFlags, client: ApiClient | undefined, log: Logger): Promise<Fallback> {

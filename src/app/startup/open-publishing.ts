@@ -1,42 +1,8 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { UsageError } from '../../util/usage-error.js';
-import { openReloader, type ReloadFlags, type ReloadObservers } from './open-reloader.js';
-import type { Opened } from './opened.js';
-import type { Iteration } from '../iterations/iteration.js';
-import type { LeaderTasks } from '../leader-tasks.js';
-import type { ServerFacts } from '../pod-facts.js';
-import type { RuntimeOptions } from '../runtime.js';
-
-export interface PublishFlags extends ReloadFlags {
-  readonly namespace?: string;
-  /** Accepted configurations are published to this Secret too. */
-  readonly publishSecret?: NamespacedName;
-  /** The Service of the Secret's followers. They reload their own HAProxy and report what it runs. */
-  readonly followers?: NamespacedName;
-  readonly host?: string;
-  /** Where followers connect. Default: any free port. */
-  readonly streamPort?: number;
-  /** Where they find all servers, as HOST:PORT. */
-  readonly streamAddress?: readonly string[];
-}
-
-export interface PublishObservers extends ReloadObservers {
-  readonly leaderTasks: Pick<LeaderTasks, 'eachTerm' | 'termNumber'>;
-  readonly iteration: () => Pick<Iteration, 'publishedAgeMs' | 'liveEndpoints'> | undefined;
-  /** Takes what has to be closed at shutdown. */
-  readonly onOpen: (part: Opened['watches'][number]) => void;
-}
-
-export interface Publishing extends Pick<RuntimeOptions, 'publishTo' | 'reloader'> {
-  readonly publishFacts?: () => Pick<ServerFacts, 'published' | 'storeProblem'>;
-}
-
-export interface NamespacedName {
-  /** Default: the namespace of this installation. */
-  readonly namespace?: string;
-  readonly name: string;
-}
+import { openReloader } from './open-reloader.js';
+import type { PublishFlags, Publishing, PublishObservers } from './publishing-options.js';
 
 /**
  * Opens the publish targets other than the output directory, and the reloader that confirms what HAProxy runs. Throws

@@ -7,7 +7,7 @@ import { NAME } from '../../install/manifest.js';
 import { readState, writeState } from '../../reconcile/state-file.js';
 import { ownNamespace } from '../../util/own-namespace.js';
 import type { LeaderFlags, LeaderTasks } from '../leader-tasks.js';
-import type { PublishFlags } from './open-publishing.js';
+import type { PublishFlags } from './publishing-options.js';
 
 export interface RecordPlace {
   readonly flags: LeaderFlags & PublishFlags;

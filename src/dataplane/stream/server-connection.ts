@@ -109,7 +109,7 @@ export class ServerConnection {
       }
     } catch (error) {
       // A request that was never sent has the socket's error as its cause.
-      throw error instanceof Error && error.cause instanceof Error ? error.cause : error;
+      throw (error as Error).cause ?? error;
     } finally {
       clearTimeout(silence);
       clearInterval(reporting);

@@ -4,55 +4,64 @@ import { EndpointConfirmation } from '../../../src/dataplane/follow/endpoint-con
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-const pass = (seconds) => jest.advanceTimersByTimeAsync(seconds * 1000);
+const TABLE = new Map();
 
-/** A proxy that has read the publication "old", and a heartbeat that vouches for it. */
-function proxy(initial, first = { time: 0, digest: 'old' }) {
-  const world = { apiAnswers: true, changes: [] };
+/** A proxy that has read the publication "old", and a heartbeat from before its start. */
+function proxy(wasConfirmed, first = { time: 0, digest: 'old', ageMs: 0 }) {
+  const world = { isApiLive: true, table: undefined, changes: [] };
   const confirmation = new EndpointConfirmation({
-    initial,
-    probe: async () => world.apiAnswers,
-    onChange: () => world.changes.push(confirmation.isConfirmed),
+    wasConfirmed,
+    timeoutMs: 60_000,
+    endpoints: () => world.table,
+    isApiLive: () => world.isApiLive,
     log: { info() {}, warn() {} },
   });
   confirmation.received('old');
   confirmation.heard(first ?? undefined, false);
-  const beat = (digest) => confirmation.heard({ time: Date.now(), digest }, true);
-  return Object.assign(world, { confirmation, beat });
+  const beat = (digest, ageMs = 0) => confirmation.heard({ time: Date.now(), digest, ageMs }, true);
+  const pass = (seconds, eachSecond) => {
+    for (let second = 0; second < seconds; second++) {
+      jest.advanceTimersByTime(1_000);
+      eachSecond?.(second);
+      const before = confirmation.pods;
+      confirmation.update();
+      if (confirmation.pods !== before) world.changes.push(confirmation.pods);
+    }
+  };
+  return Object.assign(world, { confirmation, beat, pass });
 }
 
 describe('a starting proxy', () => {
-  it('does not believe a heartbeat from before its start, and starts without a leader', async () => {
-    const { changes, confirmation } = proxy(undefined);
-    await pass(8);
-    await confirmation.decided;
-    expect(changes).toEqual([false]);
-    expect(confirmation.problem).toContain('cluster IPs');
-  });
-
-  it('never leaves the Pod addresses while a leader runs', async () => {
-    const { changes, beat } = proxy(undefined);
-    for (let round = 0; round < 50; round++) await pass(5).then(() => beat('old'));
-    expect(changes).toEqual([true]);
-  });
-
-  it('waits for the publication that a new leader vouches for', async () => {
-    const { changes, beat, confirmation } = proxy(false);
-    beat('');
-    beat('new');
+  it('does not believe a heartbeat from before its start, and starts without a leader', () => {
+    const { changes, pass } = proxy(false);
+    pass(7);
     expect(changes).toEqual([]);
-    confirmation.received('new');
-    expect(changes).toEqual([true]);
+    pass(1);
+    expect(changes).toEqual(['none']);
   });
 
-  it('waits for a leader of release 0.3, and expects no heartbeat of earlier ones', async () => {
-    const { changes, beat } = proxy(undefined, { time: 0, digest: undefined });
-    await pass(15);
-    beat(undefined);
-    const earlier = proxy(undefined, null);
-    expect(changes).toEqual([true]);
-    await pass(600);
-    expect(earlier.changes).toEqual([true]);
+  it('never leaves the Pod addresses while a leader runs', () => {
+    const { changes, beat, pass } = proxy(false);
+    pass(250, (second) => second % 5 === 4 && beat('old'));
+    expect(changes).toEqual(['all']);
+  });
+
+  it('waits for the publication that a new leader confirms', () => {
+    const { changes, beat, pass, confirmation } = proxy(false);
+    pass(1, () => beat(''));
+    pass(1, () => beat('new'));
+    expect(changes).toEqual([]);
+    pass(1, () => confirmation.received('new'));
+    expect(changes).toEqual(['all']);
+  });
+
+  it('waits for a leader of release 0.3, and expects no heartbeat of earlier ones', () => {
+    const { changes, beat, pass } = proxy(false, { time: 0, digest: undefined });
+    pass(16, (second) => second === 15 && beat(undefined));
+    expect(changes).toEqual(['all']);
+    const earlier = proxy(false, null);
+    earlier.pass(600);
+    expect(earlier.changes).toEqual(['all']);
   });
 });
 
@@ -60,21 +69,53 @@ describe('a running proxy', () => {
   it.each([
     ['no leader', () => undefined],
     ['a leader that cannot publish', (beat) => beat('')],
-  ])('outlasts a failover, and leaves the Pod addresses after 65 seconds with %s', async (_, each) => {
-    const { changes, beat } = proxy(true);
-    for (let round = 0; round < 12; round++) await pass(5).then(() => each(beat));
+    ['a publication that it does not get', (beat) => beat('other')],
+    ['a leader that falls ever further behind', (beat, second) => beat('old', 1_000 * (second + 1))],
+  ])('outlasts a failover, and leaves the Pod addresses after a minute with %s', (_, each) => {
+    const { changes, beat, pass } = proxy(true);
+    pass(59, (second) => each(beat, second));
     expect(changes).toEqual([]);
-    await pass(5);
-    beat('old');
-    expect(changes).toEqual([false, true]);
+    pass(1);
+    pass(1, () => beat('old'));
+    expect(changes).toEqual(['none', 'all']);
   });
 
-  it('keeps them while the API server is away, and gives the leader time to return', async () => {
+  it('is confirmed by heartbeats that are always one publication behind', () => {
+    const { changes, beat, pass, confirmation } = proxy(true);
+    pass(600, (second) => {
+      confirmation.received(`digest ${second + 1}`);
+      beat(`digest ${second}`);
+    });
+    expect(changes).toEqual([]);
+  });
+
+  it('is not confirmed by a publication that it has left', () => {
+    const { changes, beat, pass, confirmation } = proxy(true);
+    confirmation.received('undone');
+    pass(60, () => beat('old'));
+    expect(changes).toEqual(['none']);
+  });
+
+  it("uses a server's endpoints from ten seconds without a leader, for as long as its watch is live", () => {
     const world = proxy(true);
-    world.apiAnswers = false;
-    await pass(3_600);
-    world.apiAnswers = true;
-    await pass(50);
+    world.table = TABLE;
+    world.beat('old');
+    world.pass(9);
+    expect(world.changes).toEqual([]);
+    world.pass(3_600);
+    world.table = undefined;
+    world.pass(59);
+    expect(world.changes).toEqual([TABLE]);
+    world.pass(1);
+    expect(world.changes).toEqual([TABLE, 'none']);
+  });
+
+  it('keeps them while the API server is away, and gives the leader time to return', () => {
+    const world = proxy(true);
+    world.isApiLive = false;
+    world.pass(3_600);
+    world.isApiLive = true;
+    world.pass(50);
     expect(world.changes).toEqual([]);
   });
 });

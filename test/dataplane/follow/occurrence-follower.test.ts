@@ -5,15 +5,19 @@ import pino from 'pino';
 import { ApiClient } from '../../../src/cluster/client/api-client.js';
 import { OccurrenceDecoder } from '../../../src/dataplane/follow/occurrence-decoder.js';
 import { OccurrenceFollower } from '../../../src/dataplane/follow/occurrence-follower.js';
+import { SecretSource } from '../../../src/dataplane/follow/secret-source.js';
 import { indexText, packPart, partName } from '../../../src/dataplane/publish/published-occurrence.js';
 import { cutOccurrence } from '../../support/encode-occurrence.js';
 import { until } from '../../support/until.js';
 import { event, FakeApiServer, list, refusal } from '../../cluster/fake-api-server.js';
+import { configOf } from '../stream/stream-site.js';
 
 describe('a follower', () => {
   let fake: FakeApiServer;
   let client: ApiClient;
   let follower: OccurrenceFollower;
+  let source: SecretSource;
+  let pods;
   let watch: ServerResponse | undefined;
   /** Packed, by the names of their Secrets. */
   const parts = new Map<string, Buffer>();
@@ -26,8 +30,13 @@ describe('a follower', () => {
     watch = undefined;
     fake = await FakeApiServer.start();
     client = new ApiClient({ kubeconfig: fake.kubeconfig });
+    const log = pino({ level: 'silent' });
+    pods = 'all';
+    source = new SecretSource({ client, namespace: 'own', secret: 'published', log }, () => follower.refresh());
     follower = new OccurrenceFollower({
-      ...{ client, namespace: 'own', secret: 'published', log: pino({ level: 'silent' }) },
+      source,
+      log,
+      confirmedPods: () => pods,
       apply: async ({ list }, { occurrence }) => void taken.push(`${occurrence}: ${(await list()).files.length}`),
     });
     // The wait after a failure takes days.
@@ -37,6 +46,7 @@ describe('a follower', () => {
   afterEach(async () => {
     jest.restoreAllMocks();
     await follower.close();
+    await source.reflector.close();
     await client.close();
     await fake.stop();
   });
@@ -67,7 +77,7 @@ describe('a follower', () => {
       response.flushHeaders();
       watch = response;
     });
-    follower.start();
+    source.reflector.start();
     await until(() => watch !== undefined);
   }
 
@@ -88,10 +98,28 @@ describe('a follower', () => {
     fake.lists.unshift(refusal(429, { 'retry-after': '60' }));
     const json = jest.spyOn(client, 'json');
     const decode = jest.spyOn(OccurrenceDecoder.prototype, 'decode');
-    // A new index also ends the back-off after the first failure.
     change(await publish('two', 'a'));
+    await until(() => follower.problem !== undefined);
+    // A new index ends the back-off.
+    change(await publish('three', 'b'));
     await until(() => decode.mock.calls.length === 2);
     expect([json.mock.calls.length, follower.problem]).toEqual([1, expect.stringContaining('429')]);
+  });
+
+  it('gives up the Pod addresses of what it runs while the newest cannot be fetched', async () => {
+    const cut = await cutOccurrence(
+      [{ name: 'haproxy.cfg', text: configOf({ web: ['10.0.0.1'] }), sensitive: false }],
+      'one',
+    );
+    for (const [digest, part] of cut.parts) parts.set(partName('published', digest), await packPart(part));
+    await follow(indexText(cut.index));
+    await follower.taken;
+    change(JSON.stringify({ occurrence: 'lost', parts: ['f'.repeat(64)] }));
+    await until(() => follower.problem?.includes('404') === true);
+    pods = 'none';
+    follower.refresh();
+    await until(() => taken.length === 2);
+    expect(taken).toEqual(['one: 1', 'one.unconfirmed: 1']);
   });
 
   it('fetches only what has changed', async () => {

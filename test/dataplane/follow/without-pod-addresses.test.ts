@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { disablePodServers, withoutPodAddresses } from '../../../src/dataplane/follow/without-pod-addresses.js';
+import { disablePodServers, withConfirmedPods } from '../../../src/dataplane/follow/without-pod-addresses.js';
 import { differenceFrom, publicationOf } from '../../../src/dataplane/publish/publication.js';
 
 /** A line that ends with "!" is to be disabled. */
@@ -29,10 +29,39 @@ it('disables the servers with a Pod address, and changes nothing else', () => {
   expect(disablePodServers(PUBLISHED)).toBe(CONFIG.replaceAll(' !', ' disabled'));
 });
 
+const TABLE = new Map(
+  Object.entries({
+    shop: ['10.0.0.1', '10.0.0.2'],
+    'shop/web': ['10.0.0.1', 'fd00::1'],
+    'shop/grown': ['10.0.0.1', '10.0.1.1', '10.0.1.2'],
+    'blog/web': ['10.0.0.2'],
+  }).map(([owner, addresses]) => [owner, new Set(addresses)]),
+);
+
+it.each([
+  ['keeps a Service whose Pods are the same', 'shop/web', ['10.0.0.1', '[fd00::1]'], '10.96.0.1'],
+  ['keeps a Service that has only gained Pods', 'shop/grown', ['10.0.0.1'], '10.96.0.1'],
+  ['keeps a Service of another namespace than the route', 'blog/web', ['10.0.0.2'], '10.96.0.1'],
+  ['disables an address that another Service has now', 'shop/web', ['10.0.0.1', '10.0.0.2!'], '10.96.0.1'],
+  ['prefers the cluster IP to a few overloaded Pods', 'shop/grown', ['10.0.0.1!', '10.0.0.2!'], '10.96.0.1'],
+  ['keeps the last Pod of a headless Service', 'shop/grown', ['10.0.0.2!', '10.0.0.1'], '10.0.0.2!'],
+  ['disables the Pods of a deleted Service', 'shop/gone', ['10.0.0.1!'], '10.96.0.1'],
+  ['goes by the namespace in the output of earlier releases', undefined, ['10.0.0.2', '10.0.0.3!'], '10.96.0.1'],
+])('with a table of endpoints, %s', (_, service, pods, lastResort) => {
+  const line = (name, address) => `  server ${name} ${address.replace(/!?$/, ':80$&')}`;
+  const config = [
+    'backend shop_site',
+    service ? `  # endpoints of ${service}` : '',
+    ...pods.map((address, at) => line(`pod-${at}`, address)),
+    line('last-resort_10.96.0.1:80', lastResort),
+  ].join('\n');
+  expect(disablePodServers(config.replaceAll('!', ''), TABLE)).toBe(config.replaceAll('!', ' disabled'));
+});
+
 it('differs from the publication in haproxy.cfg alone', async () => {
   const plain = publicationOf(['haproxy.cfg', 'other'].map((name) => ({ name, text: PUBLISHED, sensitive: false })));
   const held = new Map((await plain.list()).files.map((file) => [file.name, file]));
-  const guarded = withoutPodAddresses(plain);
+  const { publication: guarded } = await withConfirmedPods(plain, 'none');
   expect(differenceFrom(held, await guarded.list()).changed.map(({ name }) => name)).toEqual(['haproxy.cfg']);
   expect(await guarded.texts(['other', 'haproxy.cfg'])).toEqual([[PUBLISHED], [disablePodServers(PUBLISHED)]]);
 });

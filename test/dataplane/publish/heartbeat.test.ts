@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { StartingProxies } from '../../../src/dataplane/follow/starting-proxies.js';
 import { parseHeartbeat, sendHeartbeats } from '../../../src/dataplane/publish/heartbeat.js';
 
 beforeEach(() => void jest.useFakeTimers());
@@ -10,7 +9,11 @@ it('confirms nothing until the leader has published, and then does so at once', 
   const client = { json: async ({ body }) => sent.push(parseHeartbeat(body).digest) };
   const leader = { digest: undefined, term: new AbortController() };
   const target = { client, namespace: 'edge', secret: 'published', log: { warn() {} } };
-  const sending = sendHeartbeats(target, () => leader.digest, leader.term.signal);
+  const sending = sendHeartbeats(
+    target,
+    () => leader.digest && { digest: leader.digest, ageMs: 0 },
+    leader.term.signal,
+  );
 
   await jest.advanceTimersByTimeAsync(6_000);
   expect(sent).toEqual(['', '']);
@@ -27,28 +30,15 @@ it('confirms nothing until the leader has published, and then does so at once', 
 });
 
 it.each([
-  ['until it serves', { serving: true }, 5],
-  ['until it terminates', { serving: false, terminating: true }, 5],
-  ['for five seconds at most', { serving: false }, 21],
-])('is sent four times a second for a new proxy, %s', async (_, conditions, count) => {
-  let sent = 0;
-  const target = { client: { json: async () => sent++ }, namespace: 'edge', secret: 'published', log: { warn() {} } };
-  const [proxies, term] = [new StartingProxies(), new AbortController()];
-  const old = { targetRef: { name: 'old' }, conditions: { serving: true } };
-  const observe = (conditions) =>
-    proxies.observe('slice', { endpoints: [old, { targetRef: { name: 'new' }, conditions }] });
-  const sending = sendHeartbeats(target, () => 'digest', term.signal, proxies);
-  proxies.observe('slice', { endpoints: [old] });
-  await jest.advanceTimersByTimeAsync(1_000);
-  expect(sent).toBe(1);
-
-  sent = 0;
-  observe({ serving: false });
-  await jest.advanceTimersByTimeAsync(900);
-  expect(sent).toBe(4);
-  observe(conditions);
-  await jest.advanceTimersByTimeAsync(4_500);
-  expect(sent).toBe(count);
-  term.abort();
-  await sending;
+  [20_000, 'stored'],
+  [60_000, ''],
+])('says that the Secrets are %d ms behind, and then confirms "%s"', async (ageMs, digest) => {
+  const term = new AbortController();
+  const client = { json: jest.fn(async () => term.abort()) };
+  await sendHeartbeats(
+    { client, namespace: 'edge', secret: 'published' },
+    () => ({ digest: 'stored', ageMs }),
+    term.signal,
+  );
+  expect(parseHeartbeat(client.json.mock.calls[0][0].body)).toMatchObject({ digest, ageMs });
 });
