@@ -17,7 +17,7 @@ export function fallbackSecret(secret: string): string {
 export interface FallbackStore {
   save(files: readonly FlatFile[], occurrence: string, signal: AbortSignal): Promise<unknown>;
   clear(signal: AbortSignal): Promise<unknown>;
-  /** For a store that others can delete from. Never rejects. */
+  /** False if the store needs the files again, because others have deleted them or it has put off a write. Never rejects. */
   isIntact?(signal: AbortSignal): Promise<boolean>;
 }
 

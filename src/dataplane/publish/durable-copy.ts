@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import { Backoff } from '../../util/backoff.js';
 import { messageOf } from '../../util/system-error.js';
+import { MAX_CHURN_DELAY_MS } from './endpoint-churn.js';
 import type { OccurrenceIndex } from './published-occurrence.js';
 import type { SecretPublisher } from './secret-publisher.js';
 
@@ -27,7 +28,7 @@ export interface DurableCopyOptions {
 }
 
 /** Changed Pods wait this long for each part that they touch. So the bytes per second do not grow with the cluster. */
-const CHURN_MS = { eachPart: 30_000, most: 300_000 };
+const DELAY_PER_PART_MS = 30_000;
 
 /** Keeps the published Secrets at the newest publication, without making the stream wait for the API server. */
 export class DurableCopy {
@@ -86,7 +87,7 @@ export class DurableCopy {
     const { stored } = this;
     if (stored === undefined || outlineOf(stored) !== outlineOf(wanted) || !this.options.areAllConnected()) return 0;
     const changedParts = wanted.index.parts.filter((digest) => !stored.parts.has(digest)).length;
-    return (stored.replacedAt ?? 0) + Math.min(Math.max(1, changedParts) * CHURN_MS.eachPart, CHURN_MS.most);
+    return (stored.replacedAt ?? 0) + Math.min(Math.max(1, changedParts) * DELAY_PER_PART_MS, MAX_CHURN_DELAY_MS);
   }
 
   async #attempt(occurrence: PackedOccurrence): Promise<void> {
