@@ -9,7 +9,7 @@ export function withKubeconfig(command: Command): Command {
     .option('--context <name>', 'kubeconfig context to use')
     .option(
       '--api-timeout <seconds>',
-      'retry an API request after this long without data; watches wait five times as long',
+      'retry an API request after this long without data; watches wait up to 1.4 times as long',
       apiSeconds,
       30,
     );

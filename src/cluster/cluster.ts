@@ -18,6 +18,8 @@ export interface Cluster {
   watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }>;
   /** Whether the resource is listed and its changes arrive. */
   isLive(alias: string): boolean;
+  /** Reopens the watches now, from where they are. */
+  reconnect?(): void;
   /** One line for each resource that is not up to date. */
   readonly problems: readonly string[];
   /** The problems that are errors. The others are lists that are still in progress. */

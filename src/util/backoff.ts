@@ -7,7 +7,7 @@ export interface BackoffPolicy {
 }
 
 /** The values of client-go's reflector. */
-const DEFAULT_POLICY: BackoffPolicy = { firstMs: 800, maxMs: 30_000, jitter: true };
+export const DEFAULT_POLICY: BackoffPolicy = { firstMs: 800, maxMs: 30_000, jitter: true };
 
 /** The delay in milliseconds after this many consecutive failures, counted from 1. */
 export function backoffMs({ firstMs, maxMs, jitter = false }: BackoffPolicy, failures: number): number {

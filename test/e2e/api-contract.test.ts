@@ -185,9 +185,10 @@ describe('a real kube-apiserver', () => {
 
   it('lists a quiet resource once, however often its watch is reopened', async () => {
     const watches = jest.spyOn(client, 'stream');
+    jest.replaceProperty(client, 'watchMs', 1_000);
     const sink = { listed: jest.fn(), changed: jest.fn() };
     const resource = { ...SITE, alias: 'sites', resource: 'sites', optional: false };
-    const reflector = new Reflector({ client, resource, sink, log, silenceMs: 100 });
+    const reflector = new Reflector({ client, resource, sink, log });
     reflector.start();
     await until(() => watches.mock.calls.length > 3);
     await client.json({ method: 'POST', path: SITES, body: { ...SITE, metadata: { name: 'late' } } });

@@ -30,8 +30,8 @@ export interface ApiClientOptions extends KubeconfigOptions {
 const JSON_TYPE = 'application/json';
 const ANSWER_MS = 30_000;
 const CONNECT_MS = 10_000;
-/** Bookmarks, if the server sends them, come once a minute. By default a watch may be silent for two and a half. */
-const WATCH_SILENCE_FACTOR = 5;
+/** An idle connection may have gone silent, so it is closed after this long. A shorter timeout shortens it in proportion. */
+const IDLE_MS = 4_000;
 
 /** Calls the API server over a keep-alive pool. client-node would open a TLS connection for each call. */
 export class ApiClient {
@@ -40,15 +40,15 @@ export class ApiClient {
   readonly server: string;
   /** The default namespace of the kubeconfig's context. */
   readonly namespace: string;
-  /** A watch that is silent for this long may have lost its connection. */
-  readonly silenceMs: number;
+  /** About how long each watch request should last. */
+  readonly watchMs: number;
   readonly #answerMs: number;
   #pool: { readonly dispatcher: Dispatcher; readonly tls: TlsSettings } | undefined;
 
   /** Throws if the kubeconfig is missing or unreadable, or lacks the context. */
   constructor({ answerMs = ANSWER_MS, impersonate, ...source }: ApiClientOptions = {}) {
     this.#answerMs = answerMs;
-    this.silenceMs = answerMs * WATCH_SILENCE_FACTOR;
+    this.watchMs = answerMs === 0 ? ANSWER_MS : answerMs;
     const { cluster, user, namespace = 'default' } = loadKubeconfig(source);
     this.namespace = namespace;
     this.#credentials = new CredentialSource({
@@ -133,7 +133,9 @@ export class ApiClient {
     if (this.#pool === undefined || !isDeepStrictEqual(tls, this.#pool.tls)) {
       // Requests in flight finish on the old connections.
       this.#pool?.dispatcher.close().catch(() => undefined);
-      this.#pool = { tls, dispatcher: apiDispatcher(tls, this.#proxyUrl, Math.min(CONNECT_MS, this.#answerMs)) };
+      const connectMs = Math.min(CONNECT_MS, this.#answerMs);
+      const idleMs = Math.ceil(IDLE_MS * Math.min(1, this.watchMs / ANSWER_MS));
+      this.#pool = { tls, dispatcher: apiDispatcher(tls, this.#proxyUrl, { connectMs, idleMs }) };
     }
     return this.#pool.dispatcher;
   }

@@ -2,14 +2,26 @@ import { Agent, type Dispatcher, Pool, ProxyAgent } from 'undici';
 import type { TlsSettings } from './credentials.js';
 import { messageOf } from '../../util/system-error.js';
 
+export interface PoolTimeouts {
+  readonly connectMs: number;
+  /** An unused connection is closed after this long, whatever the server offers. */
+  readonly idleMs: number;
+}
+
 /** A connection pool to the API server, through the kubeconfig's proxy-url if it has one. */
-export function apiDispatcher(tls: TlsSettings, proxyUrl: string | undefined, timeout: number): Dispatcher {
+export function apiDispatcher(
+  tls: TlsSettings,
+  proxyUrl: string | undefined,
+  { connectMs: timeout, idleMs }: PoolTimeouts,
+): Dispatcher {
+  const idle = { keepAliveTimeout: idleMs, keepAliveMaxTimeout: idleMs };
   const connect = { ...tls, keepAlive: true, timeout };
-  if (proxyUrl === undefined) return new Agent({ connect });
+  if (proxyUrl === undefined) return new Agent({ ...idle, connect });
   // Given proxyTls, undici would speak TLS to a SOCKS proxy.
-  if (new URL(proxyUrl).protocol === 'socks5:') return new ProxyAgent({ uri: proxyUrl, requestTls: tls });
+  if (new URL(proxyUrl).protocol === 'socks5:') return new ProxyAgent({ ...idle, uri: proxyUrl, requestTls: tls });
   // As in kubectl, an HTTPS proxy is verified with the cluster's settings.
   return new ProxyAgent({
+    ...idle,
     uri: proxyUrl,
     requestTls: connect,
     proxyTls: connect,

@@ -60,6 +60,10 @@ export class KubeCluster implements Cluster {
     return reflectors.length > 0 && reflectors.every(({ isLive }) => isLive);
   }
 
+  reconnect(): void {
+    for (const reflector of this.#reflectors) reflector.reconnect();
+  }
+
   async read(refs: readonly ObjectRef[], signal: AbortSignal): Promise<readonly ObjectChange[] | undefined> {
     const found: ObjectChange[] = [];
     const ended = firstOf(signal, this.#closing.signal);

@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import type { ApiClient } from '../client/api-client.js';
 import { ApiError, apiError, hasStatus } from '../client/api-error.js';
-import { Backoff } from '../../util/backoff.js';
+import { Backoff, DEFAULT_POLICY } from '../../util/backoff.js';
 import {
   acceptOf,
   currentVersion,
@@ -17,6 +17,7 @@ import {
 import { messageOf, systemErrorCode } from '../../util/system-error.js';
 import { servedVersion } from './absence.js';
 import { linesOf } from './watch-lines.js';
+import { type WatchTiming, watchTiming } from './watch-timing.js';
 import type { ClusterSink } from '../cluster.js';
 
 export interface ReflectorOptions {
@@ -24,7 +25,7 @@ export interface ReflectorOptions {
   readonly client: ApiClient;
   readonly sink: ClusterSink;
   readonly log: Logger;
-  /** A watch that is silent for this long is reopened. The default is the client's. */
+  /** A watch that is silent for this long has failed. The default follows the client's timeout. */
   readonly silenceMs?: number;
   /** How often to check whether an absent optional resource has appeared. */
   readonly absentMs?: number;
@@ -49,10 +50,10 @@ interface WatchEvent {
   };
 }
 
-/** As in client-go, each watch ends after 5 to 10 minutes, which spreads the load over API servers. */
-const WATCH_SECONDS = { min: 300, jitter: 300 } as const;
+/** While watches end on time, the server's revision is probed only this often. */
+const PROBE_EVERY_MS = 600_000;
 /** A watch that ends sooner without any data counts as a failure, so it is reopened with back-off. */
-const MIN_WATCH_MS = 1_000;
+const MIN_WATCH_MS = 500;
 /** Short, because a user who installs a CustomResourceDefinition expects a prompt effect. */
 export const ABSENCE_POLL_MS = 10_000;
 /** From this many consecutive failures on, they are logged as errors. */
@@ -64,6 +65,8 @@ const ERROR_AFTER_FAILURES = 3;
  */
 export class Reflector {
   #version: string | undefined;
+  /** `performance.now()` of the last sign of life from the API server. */
+  #heardAt = 0;
   #failures = 0;
   #problem: string | undefined;
   #fix: string | undefined;
@@ -72,7 +75,7 @@ export class Reflector {
   #absence: Absence | undefined;
   #target: ListTarget;
   #attempt = new AbortController();
-  readonly #backoff = new Backoff();
+  readonly #backoff: Backoff;
   readonly #closing = new AbortController();
   #running: Promise<void> | undefined;
   #resolveSynced: () => void = () => undefined;
@@ -81,6 +84,7 @@ export class Reflector {
 
   constructor(private readonly options: ReflectorOptions) {
     this.#target = options.resource;
+    this.#backoff = new Backoff({ ...DEFAULT_POLICY, maxMs: Math.min(DEFAULT_POLICY.maxMs, options.client.watchMs) });
   }
 
   /** The resource, in the version that is in use. */
@@ -101,7 +105,10 @@ export class Reflector {
 
   /** Whether it is listed, and nothing has failed or gone unanswered since the API server was last heard. */
   get isLive(): boolean {
-    return this.#listed && this.#problem === undefined;
+    // After a pause of this process, the watch's own timeout has yet to fire.
+    const { client, silenceMs = watchTiming(client.watchMs, 1).silenceMs } = this.options;
+    const isOverdue = !this.isAbsent && performance.now() > this.#heardAt + silenceMs;
+    return this.#listed && this.#problem === undefined && !isOverdue;
   }
 
   /** Whether the resource is optional and not served, forbidden, or dependent on an absent one. */
@@ -132,6 +139,11 @@ export class Reflector {
     this.#attempt.abort();
   }
 
+  /** Like `restart`, but lets a list finish. */
+  reconnect(): void {
+    if (this.#version !== undefined) this.restart();
+  }
+
   async close(): Promise<void> {
     this.#closing.abort();
     this.#attempt.abort();
@@ -156,7 +168,7 @@ export class Reflector {
     try {
       if (this.#version !== undefined && !(await this.#canResume(this.#version, signal))) this.#version = undefined;
       if (this.#version === undefined) await this.#list(signal);
-      await this.#watch(signal);
+      await this.#watchRepeatedly(signal);
     } catch (error) {
       if (isAbsence(this.target, error)) return this.#discover(error, signal);
       const holdsObjects = this.#listed && !this.isAbsent;
@@ -236,9 +248,19 @@ export class Reflector {
     this.#succeeded();
   }
 
-  async #watch(signal: AbortSignal): Promise<void> {
-    const { client, resource, silenceMs = client.silenceMs } = this.options;
-    const seconds = WATCH_SECONDS.min + Math.floor(Math.random() * WATCH_SECONDS.jitter);
+  /** A server that ends a watch on time has not restarted, so the next watch needs no probe. */
+  async #watchRepeatedly(signal: AbortSignal): Promise<void> {
+    const probeAt = performance.now() + PROBE_EVERY_MS;
+    while (performance.now() < probeAt) {
+      const timing = watchTiming(this.options.client.watchMs);
+      const dueAt = performance.now() + timing.timeoutSeconds * 1_000;
+      await this.#watch(timing, signal);
+      if (performance.now() < dueAt) return;
+    }
+  }
+
+  async #watch(timing: WatchTiming, signal: AbortSignal): Promise<void> {
+    const { client, resource, silenceMs = timing.silenceMs } = this.options;
     const stream = await client.stream(
       {
         path: resourcePath(this.target),
@@ -248,7 +270,7 @@ export class Reflector {
           watch: '1',
           allowWatchBookmarks: 'true',
           resourceVersion: this.#version ?? '',
-          timeoutSeconds: String(seconds),
+          timeoutSeconds: String(timing.timeoutSeconds),
         },
         signal,
       },
@@ -265,14 +287,14 @@ export class Reflector {
         this.#succeeded();
       }
     } catch (error) {
-      // Silence is not a failure. If the server is gone, opening the next watch fails.
       if (systemErrorCode(error) !== 'UND_ERR_BODY_TIMEOUT') throw error;
-      return this.#succeeded();
+      throw new Error(`the connection to the API server was silent for ${Math.round(silenceMs / 1_000)} s`);
     } finally {
       clearTimeout(established);
     }
     if (isSilent && performance.now() - opened < MIN_WATCH_MS)
       throw new Error('the watch ended as soon as it was opened');
+    this.#succeeded();
   }
 
   /** An unreadable line may have been any event, so it forces a relist. */
@@ -319,6 +341,7 @@ export class Reflector {
   #succeeded(): void {
     if (this.#problem !== undefined && this.#failures >= ERROR_AFTER_FAILURES)
       this.options.log.info({ resource: this.label }, 'resource watch recovered');
+    this.#heardAt = performance.now();
     this.#failures = 0;
     this.#problem = undefined;
     this.#backoff.reset();

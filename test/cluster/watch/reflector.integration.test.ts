@@ -38,8 +38,8 @@ afterEach(async () => {
   await fake.stop();
 });
 
-async function follow(resource: Partial<WatchedResource> = {}, tuning = {}): Promise<void> {
-  const client = new ApiClient({ kubeconfig: fake.kubeconfig });
+async function follow(resource: Partial<WatchedResource> = {}, tuning = {}, answerMs?: number): Promise<void> {
+  const client = new ApiClient({ kubeconfig: fake.kubeconfig, answerMs });
   cluster = new KubeCluster(client, [{ ...INGRESSES, ...resource }], { silenceMs: 600_000, absentMs: 1, ...tuning });
   const put = (changes: readonly ObjectChange[]): void => {
     for (const { name, text } of changes) {
@@ -150,7 +150,7 @@ describe('a watch', () => {
     expect(fake.calls).toEqual(['list', 'watch 5', 'watch 5']);
   });
 
-  it('without bookmarks costs a probe and no list, and is no failure', async () => {
+  it('that falls silent has failed, and costs a probe and no list', async () => {
     const probes: string[] = [];
     fake.probe = (response, query, request) => {
       probes.push(decodeURIComponent(query.toString()));
@@ -165,6 +165,20 @@ describe('a watch', () => {
     await until(() => held.get('a') === 7);
     expect(fake.calls).toEqual(['list', 'watch 5', 'watch 6', 'watch 6']);
     expect(probes).toEqual(Array(2).fill('limit=1&fieldSelector=metadata.name=a'));
+    expect(log.join('')).toContain('the connection to the API server was silent');
+  });
+
+  it('that ends on time stays live, and is reopened without a probe', async () => {
+    const liveness: boolean[] = [];
+    fake.probe = refusal(500);
+    fake.watches.push((response, query) => {
+      liveness.push(cluster.isLive('ingresses'));
+      response.flushHeaders();
+      setTimeout(() => response.end(), Number(query.get('timeoutSeconds')) * 1_000 + 10);
+    });
+    await follow({}, {}, 1_000);
+    await until(() => liveness.length === 3);
+    expect(liveness).toEqual([true, true, true]);
     expect(log.join('')).not.toContain('watch interrupted');
   });
 
@@ -172,7 +186,9 @@ describe('a watch', () => {
     fake.watches.push(refusal(500), watch());
     await follow();
     await until(() => log.join('').includes('refused with 500'));
+    expect(cluster.isLive('ingresses')).toBe(false);
     await until(() => cluster.problems.length === 0);
+    expect(cluster.isLive('ingresses')).toBe(true);
     expect(fake.calls).toEqual(['list', 'watch 5', 'watch 5']);
   });
 
