@@ -22,6 +22,8 @@ export interface CoordinatorOptions extends CycleOptions {
   readonly restored?: readonly ObjectRef[];
   /** Publish only during the terms that are passed to `lead`. By default the coordinator always publishes. */
   readonly isElected?: boolean;
+  /** Changes of these resources do not wait for the apply of an earlier render. */
+  readonly urgentAliases?: readonly string[];
   /** Whether another configuration answers the reviews. */
   readonly isOnTrial?: (() => boolean) | undefined;
   readonly onReport?: (report: ReconcileReport) => void;
@@ -116,6 +118,9 @@ export class Coordinator {
   #changed(changes: readonly ObjectChange[], relist?: ListedPart): number {
     this.#request();
     this.#revision++;
+    const { urgentAliases = [] } = this.options;
+    const parts = relist === undefined ? changes : [relist];
+    if (parts.some(({ alias }) => urgentAliases.includes(alias))) this.#rollout.expedite(this.#revision);
     if (this.#isStarted) this.options.onChange?.(changes, this.#revision, relist);
     return this.#revision;
   }
