@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
+import { type Candidate, HEALTHY_CANDIDATE } from '../cluster/leader/candidate.js';
 import { isEarlierProcess, newIdentity } from '../cluster/leader/identity.js';
 import type { Leadership } from '../cluster/leader/leadership.js';
 import type { WebhookCertificate } from '../cluster/certificates/webhook-certificate.js';
@@ -82,10 +83,10 @@ export class LeaderTasks {
     return this.certificate.ready;
   }
 
-  /** Takes part in the election. While `yields` returns true, other replicas go first. */
-  start(yields: () => boolean = () => false): void {
+  /** Takes part in the election. */
+  start(candidate: Candidate = HEALTHY_CANDIDATE): void {
     if (this.leadership === undefined) return this.#begin(this.#closing.signal);
-    this.leadership.yields = yields;
+    this.leadership.candidate = candidate;
     // Before its first render this replica could not publish, and would only keep the Lease from one that can.
     this.leadership.succeeds = (holder) => isEarlierProcess(holder) && this.canReview();
     this.leadership.start((term) => this.#begin(term));

@@ -42,6 +42,7 @@ import type { ServerFacts } from './pod-facts.js';
 import { quarantineInCluster, type QuarantineStore } from './quarantine-store.js';
 import { readyChecks, type ReadyParts } from './ready-checks.js';
 import { refreshGauges } from './refresh-gauges.js';
+import { ReplicaCandidate } from './replica-candidate.js';
 import { openReplicaEvents } from './replica-events.js';
 import { ReviewReports } from './review-reports.js';
 import type { Runtime } from './runtime.js';
@@ -216,7 +217,7 @@ async function openService(
   // Start before listening: HTTPS needs a certificate, which needs a leader, which needs a configuration.
   iterations.start();
   // A replica that cannot list the objects must not win the election and keep the others from publishing.
-  void iterations.electable.then(() => leaderTasks.start(() => !iterations.isUsable));
+  void iterations.electable.then(() => leaderTasks.start(new ReplicaCandidate(iterations)));
   const tls = ownTls ?? { ...(await leaderTasks.ready), caFile: undefined };
   const router = new ReviewRouter({
     parse: parseCheckedObject,

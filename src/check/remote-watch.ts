@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import type { CheckSettings } from '../config/render-config.js';
 import { Backoff } from '../util/backoff.js';
 import { decodeHello, type Hello, MOST_HELLO_BYTES } from './check-protocol.js';
+import { RemotePing } from './remote-ping.js';
 import { errorCode } from './run-program.js';
 
 /** The checker is on this machine, so frequent attempts are cheap. */
@@ -27,6 +28,7 @@ export class RemoteWatch {
   readonly #backoff = new Backoff(RECONNECT);
   #timer: NodeJS.Timeout | undefined;
   #request: ClientRequest | undefined;
+  #ping: RemotePing | undefined;
   #isClosed = false;
   /** One promise for all callers, because every check asks for the version. */
   #pendingVersion:
@@ -46,7 +48,7 @@ export class RemoteWatch {
   }
 
   get problem(): string | undefined {
-    return this.#problem;
+    return this.#problem ?? (this.#ping?.isSilent === true ? unavailable('it does not respond') : undefined);
   }
 
   /** Takes the identity from an answer, because the program can be replaced while the checker runs. */
@@ -99,6 +101,7 @@ export class RemoteWatch {
 
   #connected(hello: Hello): void {
     this.#hello = hello;
+    this.#ping = new RemotePing(this.socket);
     this.#problem = undefined;
     this.#warnsAt = 0;
     this.#backoff.reset();
@@ -109,6 +112,7 @@ export class RemoteWatch {
   }
 
   #lost(reason: string): void {
+    this.#ping?.close();
     if (this.#isClosed) return;
     const mayBeStarting = /^(ENOENT|ECONNREFUSED)$/.test(reason) && performance.now() < this.#warnsAt;
     const warns = this.#warnsAt !== Infinity && !mayBeStarting;
@@ -116,7 +120,7 @@ export class RemoteWatch {
     this.#hello = undefined;
     this.#identity = undefined;
     this.#disconnections += 1;
-    this.#problem = `the checker is unavailable (${reason}): nothing is judged until it is back`;
+    this.#problem = unavailable(reason);
     if (warns)
       this.log.warn(
         {
@@ -147,6 +151,10 @@ export class RemoteWatch {
     this.#pendingVersion?.resolve(version);
     this.#pendingVersion = undefined;
   }
+}
+
+function unavailable(reason: string): string {
+  return `the checker is unavailable (${reason}): nothing is judged until it is back`;
 }
 
 /** Calls back once, when the first line is complete or too long. */

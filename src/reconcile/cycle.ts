@@ -56,6 +56,8 @@ export interface CycleContext {
 
 /** Ends the text of a problem that keeps a new configuration from being accepted. */
 export const STAYS = '; the last accepted configuration stays';
+/** Starts the text of a problem that only a leader can have. */
+export const NOT_PUBLISHED = 'the output could not be published';
 
 type Result = Omit<CycleResult, 'kind'>;
 
@@ -155,7 +157,7 @@ export class Cycle {
     );
     this.context.onFinished();
     if (problem !== undefined) {
-      const text = (ms: number) => `the output could not be published, retrying in ${ms} ms: ${problem}`;
+      const text = (ms: number) => `${NOT_PUBLISHED}, retrying in ${ms} ms: ${problem}`;
       return { result: 'failed', retry: 'backoff', failure: (ms) => ({ problem: text(ms) }) };
     }
     if (path !== undefined) return { result: 'published', succeeded: true };

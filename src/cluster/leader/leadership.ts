@@ -1,9 +1,10 @@
 import type { Logger } from 'pino';
-import type { ApiCall, ApiClient } from '../client/api-client.js';
-import { ApiError, hasStatus, ignoreMissing } from '../client/api-error.js';
+import { ApiError } from '../client/api-error.js';
 import { microTime } from '../client/micro-time.js';
 import { messageOf } from '../../util/system-error.js';
 import { Notifier } from '../../util/notifier.js';
+import { type Candidate, HEALTHY_CANDIDATE } from './candidate.js';
+import { type Annotations, LeaseClient, type LeaseClientOptions, type LeaseSpec, withTimeout } from './lease-client.js';
 
 export interface LeadershipTiming {
   /** Other processes take the Lease when it has not changed for this long. */
@@ -24,32 +25,18 @@ export function leaseTiming(seconds = LEASE_TIMING.leaseMs / 1_000): LeadershipT
   return { leaseMs: leaseMs * scale, renewMs: renewMs * scale, retryMs: retryMs * scale };
 }
 
-export interface LeadershipOptions {
-  readonly client: Pick<ApiClient, 'json'>;
-  readonly namespace: string;
-  /** The name of the Lease. */
-  readonly name: string;
+export interface LeadershipOptions extends LeaseClientOptions {
   /** Must be unique: two processes with the same identity would both lead. */
   readonly identity: string;
   readonly log: Logger;
   readonly timing?: LeadershipTiming;
 }
 
-interface LeaseSpec {
-  readonly holderIdentity?: string;
-  readonly leaseDurationSeconds?: number;
-  readonly acquireTime?: string;
-  readonly renewTime?: string;
-  readonly leaseTransitions?: number;
-}
-
-interface Lease {
-  readonly metadata: { readonly resourceVersion?: string };
-  readonly spec?: LeaseSpec;
-}
-
-/** `contended`: a concurrent write won, or this process yielded. The next attempt shows who holds the Lease. */
-type Outcome = 'held' | 'taken' | 'contended';
+/** An annotation of the Lease: the identity of a holder that wants to be replaced. */
+const RESIGNING = 'rendergate.dev/resigning';
+/** The answer to it: the identity of a replica that can lead. */
+const SUCCESSOR = 'rendergate.dev/successor';
+const NO_HANDOVER: Annotations = { [RESIGNING]: undefined, [SUCCESSOR]: undefined };
 
 /** Spreads the attempts of processes that lost their leader at the same time. */
 const JITTER = 0.2;
@@ -58,16 +45,16 @@ const RELEASE_TRIES = 3;
 const YIELD_TRIES = 3;
 
 /**
- * Leader election on a Lease, modelled on client-go's leaderelection. Writes carry the resourceVersion, so only one of
- * two concurrent writes succeeds. The timestamps in the Lease are ignored: it expires when it has not changed for its
- * duration on the local clock. The leader's term ends earlier, counted from the start of its last successful request. A
- * process that is paused for longer (SIGSTOP) notices when it resumes.
+ * Leader election on a Lease, modelled on client-go's leaderelection. The Lease expires when it has not changed for its
+ * duration on the local clock, whatever its timestamps say. The leader's term ends earlier, counted from the start of its
+ * last successful write. A process that is paused for longer (SIGSTOP) notices when it resumes.
+ *
+ * A leader with a lasting problem asks for a successor, and leads on until a replica without a problem answers
+ * (docs/internals/architecture.md#leadership).
  */
 export class Leadership {
   readonly #timing: LeadershipTiming;
-  /** The Lease as last read or written. */
-  #lease: Lease | undefined;
-  #seenAt = Number.NEGATIVE_INFINITY;
+  readonly #lease: LeaseClient;
   #term: AbortController | undefined;
   /** Of the current term, or the last one. */
   #termNumber = 0;
@@ -79,14 +66,18 @@ export class Leadership {
   readonly #closing = new AbortController();
   #running: Promise<void> | undefined;
 
-  /** Whether this process would lead without publishing. It then takes only a Lease that the others have left vacant. */
-  yields: () => boolean = () => false;
+  candidate: Candidate = HEALTHY_CANDIDATE;
   /** Whether the holder is known to have ended, so that its Lease need not expire first. */
   succeeds: (holder: string) => boolean = () => false;
   #vacantSince: number | undefined;
+  /** Since when the candidate has had a problem at every attempt. */
+  #unfitSince: number | undefined;
+  #refreshedAt = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly options: LeadershipOptions) {
     this.#timing = options.timing ?? LEASE_TIMING;
+    // The timeout leaves room for a second request before the term ends.
+    this.#lease = new LeaseClient(options, this.#timing.renewMs / 2);
   }
 
   get isLeader(): boolean {
@@ -100,13 +91,19 @@ export class Leadership {
 
   /** The identity in the Lease: the current leader, or the last one. */
   get holder(): string | undefined {
-    const holder = this.#lease?.spec?.holderIdentity;
+    const holder = this.#lease.spec.holderIdentity;
     return holder === '' ? undefined : holder;
   }
 
   /** Why the Lease cannot be read or written, if so. */
   get problem(): string | undefined {
     return this.#problem;
+  }
+
+  /** How long requests for the Lease take, if that is more than half of the time between attempts. */
+  get slowRequestMs(): number | undefined {
+    const { latencyMs } = this.#lease;
+    return latencyMs > this.#timing.retryMs / 2 ? Math.round(latencyMs) : undefined;
   }
 
   /** Joins the election. Each term's signal aborts before another process can acquire the Lease. */
@@ -124,144 +121,112 @@ export class Leadership {
     await this.#release();
   }
 
+  /** The period includes the attempt itself, or two slow renewals and the pause between them would outlast the term. */
   async #run(): Promise<void> {
     const { signal } = this.#closing;
+    const { retryMs } = this.#timing;
     const timer = new Notifier();
     while (!signal.aborted) {
-      await this.#try();
-      await timer.wait(this.#timing.retryMs * (1 + JITTER * Math.random()), signal);
+      const nextAt = performance.now() + retryMs * (1 + JITTER * Math.random());
+      await this.#try(signal);
+      // Back-to-back renewals would make every write of a successor conflict.
+      const minPauseMs = this.#seeksSuccessor ? retryMs / 2 : 0;
+      await timer.wait(Math.max(minPauseMs, nextAt - performance.now()), signal);
     }
   }
 
-  async #try(): Promise<void> {
-    const began = performance.now();
+  async #try(signal: AbortSignal): Promise<void> {
     try {
-      const outcome = await this.#withTimeout((signal) => this.#acquireOrRenew(signal), this.#closing.signal);
-      if (outcome === 'held') this.#hold(began);
-      if (outcome === 'taken') this.#endTerm(`${this.holder ?? 'another'} holds the lease`);
+      if (this.candidate.problem() === undefined) this.#unfitSince = undefined;
+      else this.#unfitSince ??= performance.now();
+      await this.#acquireOrRenew(signal);
       this.#succeeded();
     } catch (error) {
-      if (!this.#closing.signal.aborted) this.#failed(error);
+      if (!signal.aborted) this.#failed(error);
     }
   }
 
-  /** The timeout leaves room for a second attempt before the term ends. */
-  async #withTimeout<T>(work: (signal: AbortSignal) => Promise<T>, outer?: AbortSignal): Promise<T> {
-    const limitMs = this.#timing.renewMs / 2;
-    const bound = new AbortController();
-    const stop = (): void => bound.abort(outer?.reason);
-    const timer = setTimeout(() => bound.abort(new Error(`no answer within ${limitMs} ms`)), limitMs);
-    outer?.addEventListener('abort', stop);
-    try {
-      return await work(bound.signal);
-    } finally {
-      clearTimeout(timer);
-      outer?.removeEventListener('abort', stop);
-    }
+  get #seeksSuccessor(): boolean {
+    if (this.holder !== this.options.identity || this.#unfitSince === undefined) return false;
+    return performance.now() >= this.#unfitSince + this.#timing.leaseMs;
   }
 
-  async #acquireOrRenew(signal: AbortSignal): Promise<Outcome> {
+  async #acquireOrRenew(signal: AbortSignal): Promise<void> {
     // The leader renews without reading first. That fails only if another process has written.
-    if (this.#term !== undefined && this.#lease !== undefined && (await this.#write(this.#claim(), signal)))
-      return 'held';
-    const exists = await this.#read(signal);
+    if (this.#term !== undefined && (await this.#claim('update', signal))) return;
+    const exists = await this.#lease.read(signal);
     // A deleted Lease may still have a leader, which notices the deletion only at its next renewal.
-    if (this.#isTaken()) {
-      this.#vacantSince = undefined;
-      return 'taken';
-    }
+    if (this.#isTaken()) return this.#follow(signal);
+    const successor = this.#lease.annotations[SUCCESSOR];
+    if (exists && successor !== undefined && this.#seeksSuccessor) return this.#handOver(successor, signal);
     this.#vacantSince ??= performance.now();
     const waits = performance.now() < this.#vacantSince + YIELD_TRIES * this.#timing.retryMs;
-    if (waits && exists && this.#term === undefined && this.yields()) return 'contended';
-    const written = exists ? await this.#write(this.#claim(), signal) : await this.#create(signal);
-    return written ? 'held' : 'contended';
+    if (waits && exists && this.#term === undefined && this.candidate.yields()) return;
+    await this.#claim(exists ? 'update' : 'create', signal);
   }
 
   #isTaken(): boolean {
-    const { holderIdentity = '', leaseDurationSeconds } = this.#lease?.spec ?? {};
+    const { holderIdentity = '', leaseDurationSeconds } = this.#lease.spec;
     if (holderIdentity === '' || holderIdentity === this.options.identity || this.succeeds(holderIdentity))
       return false;
     const leaseMs = leaseDurationSeconds === undefined ? this.#timing.leaseMs : leaseDurationSeconds * 1_000;
-    return performance.now() < this.#seenAt + leaseMs;
+    return this.#lease.unchangedMs < leaseMs;
   }
 
-  #claim(): LeaseSpec {
+  async #follow(signal: AbortSignal): Promise<void> {
+    this.#vacantSince = undefined;
+    this.#endTerm(`${this.holder ?? 'another'} holds the lease`);
+    const { [RESIGNING]: resigning, [SUCCESSOR]: successor } = this.#lease.annotations;
+    const volunteers = resigning === this.holder && successor === undefined && this.candidate.problem() === undefined;
+    // With a watch that is behind, the next leader would publish an older state than the last one did.
+    if (volunteers || this.#lease.unchangedMs > this.#timing.renewMs) this.#refresh();
+    if (volunteers) await this.#lease.update({}, { [SUCCESSOR]: this.options.identity }, signal);
+  }
+
+  /** At most once in a lease duration, to spare an API server that is struggling. */
+  #refresh(): void {
+    if (performance.now() < this.#refreshedAt + this.#timing.leaseMs) return;
+    this.#refreshedAt = performance.now();
+    this.candidate.refresh();
+  }
+
+  /** The successor finds its own identity in the Lease, and starts its term with the next write. */
+  async #handOver(successor: string, signal: AbortSignal): Promise<void> {
+    this.#endTerm(`${successor} takes over: ${this.candidate.problem() ?? 'this replica could not publish'}`);
+    await this.#lease.update({ holderIdentity: successor, renewTime: microTime() }, NO_HANDOVER, signal);
+  }
+
+  /** Starts or extends a term. Returns false if another write came first. */
+  async #claim(verb: 'create' | 'update', signal: AbortSignal): Promise<boolean> {
     const { identity } = this.options;
-    const now = microTime();
-    const before = this.#lease?.spec ?? {};
-    const isRenewal = this.#term !== undefined && before.holderIdentity === identity;
-    const nextTerm = Math.max(Date.now(), this.#acquiredAt + 1, this.#termNumber + 1);
-    return {
-      ...before,
+    const { acquireTime = '', leaseTransitions = -1 } = this.#lease.spec;
+    const isRenewal = this.#term !== undefined && this.holder === identity;
+    const lastTerm = Math.max(Date.parse(acquireTime) || 0, this.#termNumber);
+    const termNumber = isRenewal ? this.#termNumber : Math.max(Date.now(), lastTerm + 1);
+    const spec: LeaseSpec = {
       holderIdentity: identity,
       leaseDurationSeconds: Math.ceil(this.#timing.leaseMs / 1_000),
-      acquireTime: microTime(isRenewal ? this.#termNumber : nextTerm),
-      renewTime: now,
-      leaseTransitions: (before.leaseTransitions ?? -1) + (isRenewal ? 0 : 1),
+      acquireTime: microTime(termNumber),
+      renewTime: microTime(),
+      leaseTransitions: leaseTransitions + (isRenewal ? 0 : 1),
     };
+    const annotations = this.#seeksSuccessor ? { [RESIGNING]: identity } : NO_HANDOVER;
+    const began = performance.now();
+    const isWritten =
+      verb === 'create' ? await this.#lease.create(spec, signal) : await this.#lease.update(spec, annotations, signal);
+    if (isWritten) this.#hold(termNumber, began);
+    return isWritten;
   }
 
-  get #acquiredAt(): number {
-    return Date.parse(this.#lease?.spec?.acquireTime ?? '') || 0;
-  }
-
-  /** Returns false if the Lease does not exist. */
-  async #read(signal: AbortSignal): Promise<boolean> {
-    const lease = await this.options.client.json<Lease>({ path: this.#path, signal }).catch(ignoreMissing);
-    if (lease !== undefined) this.#observe(lease);
-    return lease !== undefined;
-  }
-
-  /** Keeps the Lease's other fields. Returns false on a conflict. */
-  #write(spec: LeaseSpec, signal: AbortSignal): Promise<boolean> {
-    return this.#unlessConflict({ method: 'PUT', path: this.#path, body: { ...this.#lease, spec }, signal });
-  }
-
-  #create(signal: AbortSignal): Promise<boolean> {
-    const { namespace, name } = this.options;
-    const body = {
-      apiVersion: 'coordination.k8s.io/v1',
-      kind: 'Lease',
-      metadata: { namespace, name },
-      spec: this.#claim(),
-    };
-    return this.#unlessConflict({ method: 'POST', path: this.#collectionPath, body, signal });
-  }
-
-  /** A PUT to a deleted Lease also returns false. The next attempt creates it. */
-  async #unlessConflict(call: ApiCall): Promise<boolean> {
-    try {
-      this.#observe(await this.options.client.json<Lease>(call));
-      return true;
-    } catch (error) {
-      const isGone = hasStatus(error, 404) && call.method === 'PUT';
-      if (isGone || hasStatus(error, 409)) return false;
-      throw error;
-    }
-  }
-
-  /** Any write counts as a renewal. It is timed from when it was observed, which is never too early. */
-  #observe(lease: Lease): void {
-    if (lease.metadata.resourceVersion !== this.#lease?.metadata.resourceVersion) this.#seenAt = performance.now();
-    this.#lease = lease;
-  }
-
-  get #collectionPath(): string {
-    return `/apis/coordination.k8s.io/v1/namespaces/${encodeURIComponent(this.options.namespace)}/leases`;
-  }
-
-  get #path(): string {
-    return `${this.#collectionPath}/${encodeURIComponent(this.options.name)}`;
-  }
-
-  #hold(began: number): void {
+  #hold(termNumber: number, began: number): void {
     const endsAt = began + this.#timing.renewMs;
     const leftMs = endsAt - performance.now();
     // Ignore a late response: another process may hold the Lease by now.
     if (this.#closing.signal.aborted || leftMs <= 0) return;
     // A renewal that outlasted its term starts no new one, because each term needs its own number.
-    if (this.#term === undefined && this.#acquiredAt === this.#termNumber) return;
-    this.#termNumber = this.#acquiredAt;
+    if (this.#term === undefined && termNumber === this.#termNumber) return;
+    this.#termNumber = termNumber;
+    this.#vacantSince = undefined;
     this.#endsAt = endsAt;
     clearTimeout(this.#expiry);
     this.#expiry = setTimeout(() => this.#endTerm(`not renewed for ${this.#timing.renewMs} ms`), leftMs);
@@ -283,12 +248,12 @@ export class Leadership {
   /** Reads the holder first, because an aborted request may have taken effect. */
   async #release(): Promise<void> {
     try {
-      await this.#withTimeout(async (signal) => {
+      await withTimeout(this.#timing.renewMs / 2, async (signal) => {
         for (let tries = 0; tries < RELEASE_TRIES; tries++) {
-          if (!(await this.#read(signal)) || this.holder !== this.options.identity) return;
+          if (!(await this.#lease.read(signal)) || this.holder !== this.options.identity) return;
           // acquireTime stays, for the number of the next term.
           const nobody = { holderIdentity: '', leaseDurationSeconds: 1, renewTime: microTime() };
-          if (await this.#write({ ...this.#lease?.spec, ...nobody }, signal)) return;
+          if (await this.#lease.update(nobody, NO_HANDOVER, signal)) return;
         }
       });
     } catch (error) {
@@ -298,8 +263,11 @@ export class Leadership {
   }
 
   #succeeded(): void {
-    if (this.#problem !== undefined) this.options.log.info({ lease: this.#label }, 'lease is reachable again');
+    if (this.#problem === undefined) return;
+    this.options.log.info({ lease: this.#label }, 'lease is reachable again');
     this.#problem = undefined;
+    // The watches have probably met the same failure.
+    this.#refresh();
   }
 
   /** Logs each problem once. */

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import pino from 'pino';
 import type { ApiCall } from '../../../src/cluster/client/api-client.js';
 import { ApiError } from '../../../src/cluster/client/api-error.js';
+import { type Candidate, HEALTHY_CANDIDATE } from '../../../src/cluster/leader/candidate.js';
 import { LEASE_TIMING, Leadership } from '../../../src/cluster/leader/leadership.js';
 import { Random } from '../../fuzz/random.js';
 import { type Faults, LeaseApi, NO_FAULTS } from './lease-api.js';
@@ -10,6 +11,7 @@ const SECOND = 1_000;
 const { leaseMs, renewMs, retryMs } = LEASE_TIMING;
 /** A lease that nobody renews is another's after this: it runs out, and everybody has tried once more. */
 const TAKE_OVER_MS = leaseMs + 2 * retryMs;
+const BROKEN: Candidate = { ...HEALTHY_CANDIDATE, problem: () => 'no checker', yields: () => true };
 
 let log: Record<string, unknown>[];
 beforeEach(() => {
@@ -40,6 +42,7 @@ class Election {
   readonly violations: string[] = [];
   readonly random: Random;
   readonly api: LeaseApi;
+  #lastTerm = 0;
 
   constructor(seed: number) {
     this.random = new Random(seed);
@@ -59,6 +62,9 @@ class Election {
     this.replicas.push(replica);
     leadership.start((term) => {
       for (const { identity: other } of this.leaders) this.violations.push(`${identity} leads beside ${other}`);
+      const { termNumber = 0 } = leadership;
+      if (termNumber <= this.#lastTerm) this.violations.push(`the term of ${identity} has no greater number`);
+      this.#lastTerm = termNumber;
       replica.terms.push(term);
     });
     return replica;
@@ -293,6 +299,66 @@ describe('a lease out of reach', () => {
   });
 });
 
+describe.each([
+  ['a fast', 10],
+  ['a slow', 4 * SECOND],
+])('with %s API server', (_, latencyMs) => {
+  let election: Election;
+  let first: Replica;
+  let second: Replica;
+
+  beforeEach(async () => {
+    election = new Election(9);
+    election.api.latencyMs = latencyMs;
+    first = election.add();
+    await pass(20 * SECOND);
+    second = election.add();
+  });
+
+  afterEach(async () => {
+    await election.close();
+    expect(election.violations).toEqual([]);
+  });
+
+  it('the first term lasts', async () => {
+    await pass(600 * SECOND);
+    expect([election.leaders, election.termCount]).toEqual([[first], 1]);
+    expect(first.leadership.slowRequestMs).toBe(latencyMs > SECOND ? latencyMs : undefined);
+  });
+
+  it('a brief problem costs no term', async () => {
+    first.leadership.candidate = BROKEN;
+    await pass(leaseMs - SECOND);
+    first.leadership.candidate = HEALTHY_CANDIDATE;
+    await pass(120 * SECOND);
+    expect([election.leaders, election.termCount]).toEqual([[first], 1]);
+  });
+
+  it('a broken leader stays while its sibling is broken too, and then hands over once', async () => {
+    first.leadership.candidate = BROKEN;
+    second.leadership.candidate = BROKEN;
+    await pass(600 * SECOND);
+    expect([election.leaders, election.termCount]).toEqual([[first], 1]);
+    second.leadership.candidate = HEALTHY_CANDIDATE;
+    await pass(4 * retryMs + 15 * latencyMs);
+    expect(election.leaders).toEqual([second]);
+    first.leadership.candidate = HEALTHY_CANDIDATE;
+    await pass(600 * SECOND);
+    expect([election.leaders, election.termCount]).toEqual([[second], 2]);
+  });
+
+  it('a replica whose clock is behind refreshes its watches, and then gets a greater term number', async () => {
+    const termsAtRefresh: number[] = [];
+    second.leadership.candidate = { ...HEALTHY_CANDIDATE, refresh: () => termsAtRefresh.push(second.terms.length) };
+    const { termNumber = 0 } = first.leadership;
+    jest.setSystemTime(Date.now() - 3_600 * SECOND);
+    election.api.cutOff.add(first.identity);
+    await pass(120 * SECOND);
+    expect([first.leadership.termNumber, termsAtRefresh[0]]).toEqual([undefined, 0]);
+    expect(second.leadership.termNumber).toBeGreaterThan(termNumber);
+  });
+});
+
 describe('under faults', () => {
   const FAULTY: Faults = { lost: 8, unanswered: 8, failed: 10, failedLate: 10, slow: 14 };
   const SEEDS = Array.from({ length: 24 }, (_, at) => at + 100);
@@ -309,6 +375,7 @@ describe('under faults', () => {
       else api.cutOff.clear();
       if (random.chance(15)) void victim.leadership.close();
       if (random.chance(15)) election.add();
+      victim.leadership.candidate = random.chance(50) ? BROKEN : HEALTHY_CANDIDATE;
       await pass(random.int(30 * SECOND));
     }
   }
@@ -319,6 +386,7 @@ describe('under faults', () => {
     await disturb(election);
     election.api.faults = NO_FAULTS;
     election.api.cutOff.clear();
+    for (const { leadership } of election.replicas) leadership.candidate = HEALTHY_CANDIDATE;
     election.add();
     await pass(2 * TAKE_OVER_MS + 30 * SECOND);
     expect(election.violations).toEqual([]);
@@ -335,7 +403,7 @@ describe('a replica that could not publish', () => {
     const first = election.add();
     await pass(retryMs);
     const refused = election.add();
-    refused.leadership.yields = () => true;
+    refused.leadership.candidate = BROKEN;
     await pass(retryMs / 2);
     const healthy = election.add();
     await pass(retryMs / 2);

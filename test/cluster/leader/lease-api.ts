@@ -30,6 +30,8 @@ export const NO_FAULTS: Faults = { lost: 0, unanswered: 0, failed: 0, failedLate
 export class LeaseApi {
   lease: StoredLease | undefined;
   faults: Faults = NO_FAULTS;
+  /** Of every call. By default it is random. */
+  latencyMs: number | undefined;
   calls: ApiCall[] = [];
   readonly cutOff = new Set<string>();
   #revision = 0;
@@ -76,7 +78,8 @@ export class LeaseApi {
 
   #delay(kind: keyof Faults | 'none'): Promise<void> {
     const mostMs = kind === 'unanswered' ? 30_000 : kind === 'slow' ? 12_000 : 300;
-    return new Promise((resolve) => setTimeout(resolve, this.random.int(mostMs)));
+    const oneWayMs = this.latencyMs === undefined ? this.random.int(mostMs) : this.latencyMs / 2;
+    return new Promise((resolve) => setTimeout(resolve, oneWayMs));
   }
 
   #serve({ method = 'GET', body }: ApiCall): StoredLease {
@@ -91,7 +94,7 @@ export class LeaseApi {
       throw new ApiError(409, 'the lease has changed');
     // Clocks of others may say anything.
     const wrong = new Date(this.random.int(4_000_000) * 1_000_000).toISOString();
-    const spec = { ...sent.spec, renewTime: wrong, acquireTime: wrong };
+    const spec = { ...sent.spec, renewTime: wrong };
     this.lease = {
       ...sent,
       metadata: { uid: `uid-${this.#revision}`, ...sent.metadata, resourceVersion: String(++this.#revision) },
