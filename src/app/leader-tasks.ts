@@ -9,6 +9,7 @@ import type { WebhookRegistration } from '../cluster/webhook/webhook-registratio
 import type { RenderConfig } from '../config/render-config.js';
 import { NAME } from '../install/manifest.js';
 import type { HealthCheck } from '../server/contract.js';
+import type { Metrics } from '../server/metrics.js';
 import { checkInstallName } from './check-install-name.js';
 import { UsageError } from '../util/usage-error.js';
 import { ownNamespace } from '../util/own-namespace.js';
@@ -69,6 +70,11 @@ export class LeaderTasks {
     const { leadership } = this;
     if (leadership === undefined) return [];
     return [{ name: 'leadership', check: () => ({ ok: true, note: leadershipNote(leadership) }) }];
+  }
+
+  addMetrics(metrics: Pick<Metrics, 'addCondition'>): void {
+    metrics.addCondition('rendergate_lease_unreachable', () => this.leadership?.problem !== undefined);
+    metrics.addCondition('rendergate_api_slow', () => this.leadership?.isSlow === true);
   }
 
   /** Calls the listener for the current term and each later one. */

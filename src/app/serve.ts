@@ -211,6 +211,7 @@ async function openService(
   }));
   const needsReviews = (): boolean => iterations.current?.config.watchedResources.some(({ review }) => review) ?? true;
   metrics.addCondition('rendergate_webhook_unarmed', () => policies.isUnarmed() && needsReviews());
+  leaderTasks.addMetrics(metrics);
   health.setReady(startChecks(iterations, leaderTasks));
   leaderTasks.eachTerm((term) => leadIn(term, iterations, metrics));
   metrics.setLevels({ isLeader: !leaderTasks.isElected });

@@ -1,8 +1,8 @@
 import { type ClientRequest, request } from 'node:http';
 
-const PERIOD_MS = 2_000;
+const PERIOD_MS = 1_000;
 /** Counted in periods, so that a pause of this process is not blamed on the checker. */
-const SILENT_PERIODS = 3;
+const SILENT_PERIODS = 4;
 
 /** Notices a frozen checker, which keeps its connections open, even while there is nothing to check. */
 export class RemotePing {

@@ -49,9 +49,12 @@ export type ConnectionErrorKind = 'tls' | 'malformed' | 'headers-too-large' | 't
 
 /** Gauges that are 1 while something is wrong, with their help texts. */
 const CONDITIONS = {
+  rendergate_api_slow: '1 while requests for the Lease take more than a fifteenth of its duration.',
   rendergate_audit_failing: '1 while the accepted output fails a full check, or the last audit gave no verdict.',
+  rendergate_checker_unavailable: '1 while the checker of this replica is gone or does not respond.',
   rendergate_cold: '1 while this replica has no accepted render and cannot judge reviews.',
   rendergate_config_rejected: '1 while the newest RenderConfig is invalid, refused or missing.',
+  rendergate_lease_unreachable: '1 while this replica fails to read or write the Lease.',
   rendergate_reconcile_failing: '1 while the newest state cannot be watched, rendered, checked or deployed.',
   rendergate_proxy_stale: '1 while this proxy cannot fetch or load the published configuration, or sees no leader.',
   rendergate_watch_forbidden: '1 while RBAC forbids listing an optional kind that the cluster has, such as a policy.',

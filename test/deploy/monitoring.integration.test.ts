@@ -90,8 +90,10 @@ describe('a running server and proxy', () => {
         samples.some((line) => line.split(/[{ ]/)[0] === name && own.every((label) => line.includes(label)));
       return !query.match(/\b(rendergate|haproxy|process)_\w+/g)?.every(exists);
     });
-    // These need traffic or a heartbeat. test/e2e/operations.test.ts runs their queries.
-    expect(unanswered.filter((query) => !/rendergate_(route|leader_seen)_/.test(query))).toEqual([]);
+    // These need traffic or a cluster. test/e2e/operations.test.ts and test/outage run their queries.
+    expect(
+      unanswered.filter((query) => !/rendergate_(route|leader_seen|publication|proxy_servers|proxy_api)_/.test(query)),
+    ).toEqual([]);
   });
 
   it('keep HAProxy metrics from clients', async () => {
@@ -123,6 +125,7 @@ describe('a running server and proxy', () => {
   });
 
   it('fires each alert for a lasting fault, and never for a brief one', () => {
+    const haproxy = ', pod="proxy", instance="haproxy"';
     const cases = [
       ['RendergateColdRenderStuck', 'rendergate_cold'],
       ['RendergateReviewsUnjudged', 'rendergate_unjudged_reviews_total', '0+1x20', '0 1 2x18'],
@@ -136,13 +139,21 @@ describe('a running server and proxy', () => {
       ['RendergateNoLeader', 'rendergate_leader', '0x20', '0 0 1x18'],
       ['RendergateLeaderNotSeen', 'rendergate_leader_seen_seconds', '0+60x20', '0 60 100 5x17'],
       ['RendergateNoServer', 'rendergate_cold', '0 0 stale', '0 stale _ 0x17', ', pod="server"'],
+      ['RendergateServerDown', 'up', '0x20', '0 0 1x18', ', pod="server"'],
+      ['RendergateCheckerDown', 'rendergate_checker_unavailable'],
+      ['RendergateLeaseUnreachable', 'rendergate_lease_unreachable'],
+      ['RendergateApiSlow', 'rendergate_api_slow'],
+      ['RendergatePublicationUnstored', 'rendergate_publication_unstored'],
+      ['RendergateProxyServerUnreachable', 'rendergate_proxy_servers_unreachable'],
+      ['RendergateProxyApiUnreachable', 'rendergate_proxy_api_unreachable'],
+      ['RendergateProxyDown', 'up', '0x20', '0 0 1x18', haproxy],
       ['RendergateConfigRejected', 'rendergate_config_rejected'],
       // One disagreement is enough.
       ['RendergateAuditFailed', 'rendergate_audit_disagreements_total', '0 1x19', '0x20'],
       ['RendergateAuditStuck', 'rendergate_audit_failing'],
       ['RendergateKeysStale', 'rendergate_url_stale_seconds'],
       ['RendergateLimitTableFull', 'haproxy_sticktable_used', '204800x20', '204800 204800 0x18', ', name="limits-10s"'],
-      ['RendergateProxyNearlyFull', 'haproxy_process_current_connections', '61x20', '61 61 60x18', ', pod="proxy"'],
+      ['RendergateProxyNearlyFull', 'haproxy_process_current_connections', '61x20', '61 61 60x18', haproxy],
       ['RendergateDownloadsRefused', 'haproxy_frontend_responses_denied_total', '0+1x20', '0 1x19', ', pod="proxy"'],
     ];
     expect(cases.map(([alert]) => alert)).toEqual(rules.map(({ alert }) => alert));
@@ -152,14 +163,14 @@ describe('a running server and proxy', () => {
         { series: `${metric}{namespace="lasting"${labels}}`, values: lasting },
         { series: `${metric}{namespace="brief"${labels}}`, values: brief },
         ...['lasting', 'brief'].map((namespace) => ({
-          series: `haproxy_process_max_connections{namespace="${namespace}", pod="proxy"}`,
+          series: `haproxy_process_max_connections{namespace="${namespace}"${haproxy}}`,
           values: '100x20',
         })),
         // A healthy proxy and server, unless the case is about them.
         ...['lasting', 'brief'].flatMap((namespace) =>
-          ['rendergate_proxy_stale', 'rendergate_cold']
-            .filter((name) => name !== metric)
-            .map((name) => ({ series: `${name}{namespace="${namespace}", pod="proxy"}`, values: '0x20' })),
+          Object.entries({ rendergate_proxy_stale: 'proxy', rendergate_cold: 'server' })
+            .filter(([name]) => name !== metric)
+            .map(([name, pod]) => ({ series: `${name}{namespace="${namespace}", pod="${pod}"}`, values: '0x20' })),
         ),
       ],
       promql_expr_test: [

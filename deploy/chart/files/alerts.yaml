@@ -133,6 +133,97 @@ groups:
             Reviewed writes fail, and the proxies in {{ $labels.namespace }} get no updates. Check the Deployment
             rendergate.
           runbook: docs/guides/alerts.md#rendergatenoserver
+      - alert: RendergateServerDown
+        expr: >-
+          avg_over_time(up[5m]) < 0.8 and on (namespace, pod, instance) max_over_time(rendergate_cold[1d])
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A server is down, frozen or keeps crashing.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} neither reviews nor publishes. kubectl describe pod and its log
+            give the cause.
+          runbook: docs/guides/alerts.md#rendergateserverdown
+      - alert: RendergateCheckerDown
+        expr: rendergate_checker_unavailable == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The checker of a server is down or frozen.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} cannot judge or publish changes. The log of its checker container
+            gives the cause.
+          runbook: docs/guides/alerts.md#rendergatecheckerdown
+      - alert: RendergateLeaseUnreachable
+        expr: rendergate_lease_unreachable == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A server cannot reach the API server, or its writes are refused.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} cannot lead. Its /readyz?verbose gives the cause.
+          runbook: docs/guides/alerts.md#rendergateleaseunreachable
+      - alert: RendergateApiSlow
+        expr: max by (namespace) (rendergate_api_slow) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The API server answers slowly.
+          description: >-
+            Statuses and Secrets of rendergate in {{ $labels.namespace }} lag, and it may lose its leader. Check the
+            load of the API server and of etcd.
+          runbook: docs/guides/alerts.md#rendergateapislow
+      - alert: RendergatePublicationUnstored
+        expr: max by (namespace) (rendergate_publication_unstored) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The published Secrets cannot be written.
+          description: >-
+            A proxy in {{ $labels.namespace }} that reaches no server gets an old configuration. rendergate status gives
+            the cause.
+          runbook: docs/guides/alerts.md#rendergatepublicationunstored
+      - alert: RendergateProxyServerUnreachable
+        expr: rendergate_proxy_servers_unreachable > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A proxy cannot connect to a server.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} depends on the other servers or on the published Secrets. Check
+            the server Pods and NetworkPolicies.
+          runbook: docs/guides/alerts.md#rendergateproxyserverunreachable
+      - alert: RendergateProxyApiUnreachable
+        expr: rendergate_proxy_api_unreachable == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A proxy cannot reach the API server.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} gets updates only from the servers. The log of its follow
+            container gives the cause.
+          runbook: docs/guides/alerts.md#rendergateproxyapiunreachable
+      - alert: RendergateProxyDown
+        expr: >-
+          avg_over_time(up[5m]) < 0.8
+          and on (namespace, pod, instance) max_over_time(haproxy_process_max_connections[1d])
+          and on (namespace, pod) max_over_time(rendergate_proxy_stale[1d])
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: HAProxy is down, frozen or keeps crashing.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} serves no requests. The log of its haproxy container gives the
+            cause.
+          runbook: docs/guides/alerts.md#rendergateproxydown
       - alert: RendergateConfigRejected
         expr: max by (namespace) (rendergate_config_rejected) == 1
         for: 5m

@@ -100,10 +100,9 @@ export class Leadership {
     return this.#problem;
   }
 
-  /** How long requests for the Lease take, if that is more than half of the time between attempts. */
-  get slowRequestMs(): number | undefined {
-    const { latencyMs } = this.#lease;
-    return latencyMs > this.#timing.retryMs / 2 ? Math.round(latencyMs) : undefined;
+  /** Whether requests for the Lease take more than half of the time between attempts. */
+  get isSlow(): boolean {
+    return this.#lease.latencyMs > this.#timing.retryMs / 2;
   }
 
   /** Joins the election. Each term's signal aborts before another process can acquire the Lease. */

@@ -8,7 +8,7 @@ const MAX_PROBLEMS = 30;
 const MAX_DENIALS = 10;
 
 export function statusLines(report: StatusReport): readonly string[] {
-  const { namespace, configuration, servers, proxies, routes, denials, problems, gaps } = report;
+  const { namespace, configuration, servers, proxies, routes, denials, problems, warnings, gaps } = report;
   const counts = ROUTE_STATES.flatMap((state) => (routes[state] === undefined ? [] : `${routes[state]} ${state}`));
   const podCells = ({ name, ready, restarts }: PodStatus): string[] => [name, ready ? 'yes' : 'no', `${restarts}`];
   const ofInstall = [
@@ -34,8 +34,9 @@ export function statusLines(report: StatusReport): readonly string[] {
       `${time.slice(0, 19)}Z ${user}: ${operation} ${object}${count > 1 ? ` (${count} times)` : ''}`,
       `  ${message}`,
     ]),
+    ...section('Warnings', warnings, MAX_PROBLEMS, problemLines),
     ...attentionLines(problems, gaps),
-    ...(problems.length + gaps.length === 0 ? ['', 'Nothing needs attention.'] : []),
+    ...(problems.length + warnings.length + gaps.length === 0 ? ['', 'Nothing needs attention.'] : []),
   ];
 }
 
@@ -43,12 +44,12 @@ export function statusLines(report: StatusReport): readonly string[] {
 export function attentionLines(problems: readonly Problem[], gaps: readonly string[]): readonly string[] {
   return [
     ...section('Could not be seen', gaps, Infinity, (gap) => [gap]),
-    ...section('Needs attention', problems, MAX_PROBLEMS, ({ subject, type, cause, fix }) => [
-      `${subject}: ${type}`,
-      `  cause: ${cause}`,
-      `  fix:   ${fix}`,
-    ]),
+    ...section('Needs attention', problems, MAX_PROBLEMS, problemLines),
   ];
+}
+
+function problemLines({ subject, type, cause, fix }: Problem): string[] {
+  return [`${subject}: ${type}`, `  cause: ${cause}`, `  fix:   ${fix}`];
 }
 
 function table(titles: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {

@@ -13,6 +13,7 @@ interface ContainerStatus {
 
 interface ApiPod {
   readonly metadata: { readonly name: string; readonly deletionTimestamp?: string };
+  readonly spec?: { readonly nodeName?: string };
   readonly status?: {
     readonly phase?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
@@ -22,6 +23,7 @@ interface ApiPod {
 }
 
 export interface Pod extends PodStatus {
+  readonly node: string | undefined;
   /** What Kubernetes says about a Pod that is not ready. */
   readonly whyNotReady: string;
 }
@@ -47,13 +49,14 @@ export function listPods(install: Install, component: Component): Promise<readon
   });
 }
 
-function podOf({ metadata: { name }, status = {} }: ApiPod): Pod {
+function podOf({ metadata: { name }, spec, status = {} }: ApiPod): Pod {
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = status;
   const containers = [...initContainerStatuses, ...containerStatuses];
   const waiting = containers.find(({ state }) => state?.waiting?.reason !== undefined);
   const unmet = conditions.find((condition) => condition.status === 'False' && condition.message !== undefined);
   return {
     name,
+    node: spec?.nodeName,
     ready: conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True'),
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
     whyNotReady: waiting
@@ -74,12 +77,17 @@ export async function askPod(install: Install, pod: Pod, path: string): Promise<
   return pod.ready ? install.attempt(`the health of Pod ${pod.name}`, ask) : ask().catch(() => undefined);
 }
 
-/** Whether the API server reaches the Pod, and nothing listens on its health port. */
-export function isPortClosed(install: Install, pod: Pod): Promise<boolean> {
-  return request(install, pod, '/livez').then(
-    () => false,
-    (error: unknown) => error instanceof ApiError && error.message.includes('connection refused'),
-  );
+/** `closed`: the API server reaches the Pod, and nothing listens on its health port. */
+export type PortState = 'open' | 'closed' | 'silent' | 'unknown';
+
+export async function portStateOf(install: Install, pod: Pod): Promise<PortState> {
+  try {
+    await request(install, pod, '/livez');
+    return 'open';
+  } catch (error) {
+    if (error instanceof ApiError) return error.message.includes('connection refused') ? 'closed' : 'unknown';
+    return error instanceof DOMException && error.name === 'TimeoutError' ? 'silent' : 'unknown';
+  }
 }
 
 /** A Pod of release 0.3 or earlier answers in the format of the API server, without facts. */

@@ -3,13 +3,14 @@ import type { FollowerFacts } from '../../app/pod-facts.js';
 import { type FollowerReport, parseFollowerReport } from '../../dataplane/follow/followers.js';
 import { HAPROXY_NAME } from '../../install/manifest.js';
 import type { Install } from '../live/install.js';
-import { askPod, gaugesOf, healthOf, isPortClosed, listPods, notReady, type Pod } from './pods.js';
+import { askPod, gaugesOf, healthOf, listPods, notReady, type Pod, portStateOf } from './pods.js';
 import type { Findings, Problem, ProxyStatus } from './report.js';
 import { publicationOf } from './servers.js';
 
 interface Inspected {
   readonly proxy: ProxyStatus;
   readonly problem: Problem | undefined;
+  readonly warnings?: readonly Problem[];
 }
 
 /** A proxy may wait 3 s between reloads, so it is stale only if it stays behind for longer. */
@@ -20,21 +21,45 @@ export async function proxyFindings(install: Install, leader?: Pod): Promise<Fin
   const pods = await listPods(install, 'haproxy');
   if (pods?.length === 0) {
     const fix = `see kubectl -n ${install.namespace} get deployments,daemonsets,pods`;
-    return { items: [], problems: [{ subject: HAPROXY_NAME, type: 'no proxy', cause: 'no request is served', fix }] };
+    return {
+      items: [],
+      problems: [{ subject: HAPROXY_NAME, type: 'no proxy', cause: 'no request is served', fix }],
+      warnings: [],
+    };
   }
-  const closed = await Promise.all((pods ?? []).map(async (pod) => pod.ready && (await isPortClosed(install, pod))));
-  const following = (pods ?? []).filter((_, at) => closed[at] !== true);
+  const down = await downFollowers(install, pods ?? []);
+  const following = (pods ?? []).filter((pod) => !down.has(pod));
   const { reports, digests } = await awaitCurrent(install, following, leader);
   const inspected = await Promise.all(
-    (pods ?? []).map(async (pod) =>
-      following.includes(pod) ? inspect(install, pod, reports.get(pod), digests) : withoutFollower(install, pod),
-    ),
+    (pods ?? []).map(async (pod) => {
+      const cause = down.get(pod);
+      return cause === undefined
+        ? inspect(install, pod, reports.get(pod), digests)
+        : withoutFollower(install, pod, cause);
+    }),
   );
-  return { items: inspected.map(({ proxy }) => proxy), problems: inspected.flatMap(({ problem }) => problem ?? []) };
+  return {
+    items: inspected.map(({ proxy }) => proxy),
+    problems: inspected.flatMap(({ problem }) => problem ?? []),
+    warnings: inspected.flatMap(({ warnings }) => warnings ?? []),
+  };
 }
 
-function withoutFollower({ namespace }: Install, { name, ready, restarts }: Pod): Inspected {
-  const cause = 'its follower is not running, so HAProxy serves without updates';
+/** The Ready Pods whose follower does not work, each with the cause. */
+async function downFollowers(install: Install, pods: readonly Pod[]): Promise<ReadonlyMap<Pod, string>> {
+  const ready = pods.filter((pod) => pod.ready);
+  const states = await Promise.all(ready.map((pod) => portStateOf(install, pod)));
+  const down = new Map<Pod, string>();
+  for (const [at, pod] of ready.entries()) {
+    if (states[at] === 'closed') down.set(pod, 'its follower is not running, so HAProxy serves without updates');
+    // If no Pod answers, a NetworkPolicy is the likelier cause.
+    if (states[at] === 'silent' && states.includes('open'))
+      down.set(pod, 'its follower does not answer, so HAProxy may serve without updates');
+  }
+  return down;
+}
+
+function withoutFollower({ namespace }: Install, { name, ready, restarts }: Pod, cause: string): Inspected {
   const fix = `see kubectl -n ${namespace} logs ${name} -c follow; if it lacks memory or CPU, raise haproxy.followerResources`;
   return {
     proxy: { name, ready, restarts, haproxyVersion: undefined, state: 'stale' },
@@ -82,11 +107,21 @@ async function inspect(
   const state = cause !== undefined ? 'stale' : isCurrent ? 'current' : 'unknown';
   if (ready && state === 'unknown' && install.gaps.size === 0) install.gaps.add(`Pod ${name} sent no valid report`);
   const proxy = { name, ready, restarts, haproxyVersion: report?.version, state } as const;
-  if (!ready) return { proxy, problem: notReady(install, pod, checks) };
+  const warnings = (facts?.warnings ?? []).map((warning) => linkWarning(install, pod, warning));
+  if (!ready) return { proxy, warnings, problem: notReady(install, pod, checks) };
   // A new Pod may not start either, so deleting this one is no fix.
   const fix =
     facts?.isForbidden === true
       ? "apply the install again to restore the proxies' RBAC rules"
       : `remove the cause, and the proxy catches up; see kubectl -n ${install.namespace} logs ${name} -c follow`;
-  return { proxy, problem: cause === undefined ? undefined : { subject: `Pod ${name}`, type: 'stale', cause, fix } };
+  return {
+    proxy,
+    warnings,
+    problem: cause === undefined ? undefined : { subject: `Pod ${name}`, type: 'stale', cause, fix },
+  };
+}
+
+function linkWarning({ namespace }: Install, { name }: Pod, cause: string): Problem {
+  const fix = `restore the connection, and the proxy uses it again; see kubectl -n ${namespace} logs ${name} -c follow`;
+  return { subject: `Pod ${name}`, type: 'connection lost', cause, fix };
 }

@@ -50,6 +50,8 @@ export interface StatusReport {
   /** The newest first. */
   readonly denials: readonly RecordedDenial[];
   readonly problems: readonly Problem[];
+  /** Risks that cost nothing yet. They do not change the exit code. */
+  readonly warnings: readonly Problem[];
   /** What could not be seen. */
   readonly gaps: readonly string[];
 }
@@ -58,4 +60,5 @@ export interface StatusReport {
 export interface Findings<T> {
   readonly items: readonly T[];
   readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
 }

@@ -4,6 +4,7 @@ import { NAME } from '../../install/manifest.js';
 import { groupBy } from '../../util/group-by.js';
 import type { Install } from '../live/install.js';
 import { gaugesOf, healthOf, listPods, notReady, type Pod } from './pods.js';
+import { placementWarnings } from './placement.js';
 import type { Findings, Problem, ServerStatus } from './report.js';
 
 interface Condition {
@@ -39,7 +40,23 @@ const CONDITIONS: readonly Condition[] = [
   { type: 'cannot watch', check: 'sources', fix: "check the API server and the server's RBAC rules" },
   { type: 'missing permission', check: 'permissions', fix: 'apply the RBAC rules of this version' },
   { type: 'check failing', check: 'checker', fix: 'see the logs of the server and of its checker container' },
+  {
+    type: 'cannot lead',
+    check: 'leadership',
+    gauge: 'rendergate_lease_unreachable',
+    fix: "check the Pod's connection to the API server, and whether a full etcd, a webhook or RBAC refuses its writes",
+  },
 ];
+
+const SLOW_API: Omit<Problem, 'subject'> = {
+  type: 'slow API server',
+  cause: 'requests for the Lease are slow; once they take a third of its duration, this server cannot lead',
+  fix: 'check the load of the API server and of etcd, and the network to them',
+};
+
+interface Inspected extends Omit<Findings<ServerStatus>, 'items'> {
+  readonly server: ServerStatus;
+}
 
 export async function serverFindings(
   install: Install,
@@ -53,7 +70,9 @@ export async function serverFindings(
   else if (pods !== undefined && leader !== undefined && !pods.some(({ name }) => isHolder(name, leader)))
     problems.push({ subject, type: 'no leader', cause: 'changes are not published', fix: "see the servers' logs" });
   const items = inspected.map(({ server }) => server);
-  return { items, problems, leader: pods?.find(({ name }) => isHolder(name, leader ?? '')) };
+  const placement = await placementWarnings(install, pods ?? []);
+  const warnings = [...merged(inspected.flatMap((one) => one.warnings)), ...placement];
+  return { items, problems, warnings, leader: pods?.find(({ name }) => isHolder(name, leader ?? '')) };
 }
 
 /** The leader knows it. Otherwise it is in a Secret, which few users may read. */
@@ -75,11 +94,7 @@ function isHolder(pod: string, identity: string): boolean {
   return identity === pod || identity.startsWith(`${pod}_`);
 }
 
-async function inspect(
-  install: Install,
-  pod: Pod,
-  leader = '',
-): Promise<{ readonly server: ServerStatus; readonly problems: readonly Problem[] }> {
+async function inspect(install: Install, pod: Pod, leader = ''): Promise<Inspected> {
   const { name, ready, restarts } = pod;
   const [health, isSet] = await Promise.all([healthOf<ServerFacts>(install, pod), gaugesOf(install, pod)]);
   const { checks, facts } = health ?? {};
@@ -92,6 +107,10 @@ async function inspect(
     const fix = 'apply the CRDs and RBAC rules of this version, and check the quota of that namespace';
     holding.push({ subject, type: 'not reporting', cause: facts.reportProblem, fix });
   }
+  if (facts?.storeProblem !== undefined) {
+    const fix = 'let the server write the published Secrets; check the space in etcd, quotas, RBAC and other webhooks';
+    holding.push({ subject, type: 'not storing', cause: facts.storeProblem, fix });
+  }
   const newest = facts?.newest;
   const isRefused = holding.some(({ type }) => type === 'configuration refused');
   if (ready && newest?.state === 'pending' && !isRefused) holding.push(pendingProblem(name, newest));
@@ -101,6 +120,7 @@ async function inspect(
   return {
     server: { name, ready, restarts, leader: isHolder(name, leader), configuration, newest },
     problems: ready && !isFailing ? holding : [notReady(install, pod, checks), ...holding],
+    warnings: isSet('rendergate_api_slow') ? [{ subject, ...SLOW_API }] : [],
   };
 }
 

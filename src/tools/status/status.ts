@@ -61,6 +61,7 @@ async function ofInstall(install: Install): Promise<StatusReport> {
     configuration: { source: view?.configuration, published: published?.occurrence },
     ...{ servers: servers.items, proxies: proxies.items, routes, expiringCertificates, denials },
     problems: [...servers.problems, ...proxies.problems, ...problems],
+    warnings: [...servers.warnings, ...proxies.warnings],
     gaps: [...new Set([...install.gaps, ...(view?.gaps ?? [])])],
   };
 }
@@ -71,6 +72,7 @@ async function ofNamespace(view: View, scope: string): Promise<StatusReport> {
   return {
     ...{ namespace: view.install ?? '', scope, configuration: { source: view.configuration, published: undefined } },
     ...{ servers: [], proxies: [], routes, expiringCertificates, denials: view.denials ?? [], problems },
+    warnings: [],
     gaps: [...view.gaps],
   };
 }

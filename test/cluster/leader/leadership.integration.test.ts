@@ -323,7 +323,7 @@ describe.each([
   it('the first term lasts', async () => {
     await pass(600 * SECOND);
     expect([election.leaders, election.termCount]).toEqual([[first], 1]);
-    expect(first.leadership.slowRequestMs).toBe(latencyMs > SECOND ? latencyMs : undefined);
+    expect(first.leadership.isSlow).toBe(latencyMs > SECOND);
   });
 
   it('a brief problem costs no term', async () => {

@@ -36,3 +36,23 @@ it.each([
   const install = installWith(async () => JSON.stringify({ checks: [], facts }));
   expect((await serverFindings(install)).problems).toMatchObject(problems);
 });
+
+it.each([
+  ['another node', ['a', 'a'], [{}, {}], 1],
+  ['no permission for nodes, and a proxy elsewhere', ['a', 'a'], undefined, 1],
+  ['one node', ['a', 'a'], [{}], 0],
+  ['a tainted second node', ['a', 'a'], [{}, { taints: [{ effect: 'NoSchedule' }] }], 0],
+  ['a cordoned second node', ['a', 'a'], [{}, { unschedulable: true }], 0],
+  ['spread servers', ['a', 'b'], [{}, {}], 0],
+  ['one server', ['a'], [{}, {}], 0],
+])('judges the placement with %s', async (_, serverNodes, nodes, count) => {
+  const json = async ({ path, query }) => {
+    if (path.endsWith('/nodes') && nodes === undefined) throw new ApiError(403, 'forbidden');
+    if (path.endsWith('/nodes')) return { items: nodes.map((spec, at) => ({ metadata: { name: 'ab'[at] }, spec })) };
+    const podNodes = query?.labelSelector.includes('=server') ? serverNodes : ['b'];
+    return { items: podNodes.map((nodeName, at) => ({ metadata: { name: `pod-${at}` }, spec: { nodeName } })) };
+  };
+  const install = new Install({ json, text: async () => '' }, 'edge');
+  expect((await serverFindings(install)).warnings).toMatchObject(Array(count).fill({ type: 'servers on one node' }));
+  expect([...install.gaps]).toEqual([]);
+});
