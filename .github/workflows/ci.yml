@@ -22,7 +22,7 @@ jobs:
           - integration
           - e2e rate
           - conformance package traffic-2.6 instructions
-          - isolation access differential fuzz
+          - isolation access differential fuzz outage
     runs-on: ubuntu-24.04
     container:
       image: node:20-bookworm

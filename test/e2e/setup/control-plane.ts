@@ -21,6 +21,9 @@ export interface ControlPlane {
   mustKubectl(args: readonly string[], input?: string): string;
   /** As if the machine had lost it: SIGKILL, and back on the same port with the same data. */
   restartApiserver(): Promise<void>;
+  signal(process: 'etcd' | 'apiserver', signal: NodeJS.Signals): void;
+  /** Like `restartApiserver`, for etcd too. */
+  restart(): Promise<void>;
   /** Keeps all data as they are now; the control plane is away meanwhile. */
   backUp(): Promise<void>;
   /** Puts the data back as they were kept, revisions too, in the way that Kubernetes describes: both are stopped meanwhile. */
@@ -115,6 +118,8 @@ export async function startControlPlane(
       apiserver = startApiserver();
       await ready();
     },
+    signal: (name, signal) => void { etcd, apiserver }[name].kill(signal),
+    restart: () => whileStopped(() => undefined),
     backUp: () => whileStopped(() => cpSync(data, backup, { recursive: true })),
     restore: () =>
       whileStopped(() => {
