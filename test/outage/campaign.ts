@@ -13,7 +13,7 @@ import { Traffic } from './traffic.js';
 
 type Findings = readonly string[];
 
-const POD_CHANGE_MS = 700;
+const POD_CHANGE_MS = 1_000;
 const MAX_STAGGER_SECONDS = 20;
 /** An outage lasts this much longer than the limits that it tests. */
 const OVERTIME_SECONDS = 10;

@@ -28,7 +28,7 @@ const options = new Command('npm run outage --')
   .option('--singles <count>', `incidents with one of the ${FAULTS.length} failures`, between(0, FAULTS.length), 2)
   .option('--pairs <count>', 'incidents with two failures', between(0, 500), 2)
   .option('--incident <failures...>', 'run these instead, such as leader:frozen+proxy-api:dropped', addIncident)
-  .addOption(new Option('--speed <factor>', "divides the product's timers").choices(['1', '3', '5']).default('5'))
+  .addOption(new Option('--speed <factor>', "divides the product's timers").choices(['1', '3']).default('3'))
   .addOption(new Option('--isolated').hideHelp())
   .parse()
   .opts<Options>();

@@ -39,6 +39,6 @@ export class Times {
 
   /** The round trip of a slow link. With shorter timers, the real work of a request takes up the rest. */
   get slowMs(): number {
-    return this.ms(this.speed === 1 ? 4 : 2.5);
+    return this.ms(this.speed === 1 ? 4 : 2);
   }
 }

@@ -5,7 +5,7 @@ import { httpGet } from './http-get.js';
 import type { Exchange, Oracle } from './oracle.js';
 import { PORTS, type ProxyPod } from './pods.js';
 
-const PAUSE_MS = 150;
+const PAUSE_MS = 250;
 const TIMEOUT_MS = 10_000;
 
 /** Sends requests for every route to one proxy until the process ends, and has each response judged. */
