@@ -143,9 +143,10 @@ export class Subscription {
   }
 
   get #apiWarning(): string | undefined {
-    if (this.apiProblem === undefined || !this.#hasLeader) return undefined;
+    if (this.apiProblem === undefined) return undefined;
+    const effect = this.#hasLeader ? 'it depends on its connection to the leader' : 'it gets no publications';
     const fix = "check this Pod's network and RBAC rules";
-    return `it cannot watch the API server (${this.apiProblem}), so it depends on its connection to the leader; ${fix}`;
+    return `it cannot watch the API server (${this.apiProblem}), so ${effect}; ${fix}`;
   }
 
   #onStream(state: KnownState | undefined): void {
