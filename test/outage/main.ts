@@ -69,7 +69,9 @@ async function runCampaign({ seed, singles, pairs, speed, incident: chosen }: Op
     for (const finding of findings) console.log(`  ${finding}`);
     if (findings.length === 0) passed++;
     else console.log(`  began at time ${began}; repeat with --seed ${seed + at} --speed ${speed} --incident ${label}`);
-    if (isBroken) break;
+    if (!isBroken) continue;
+    console.log('the remaining incidents cannot run, and count as failed');
+    break;
   }
   console.log(`${campaign.requests} requests\n${passed} passed, ${incidents.length - passed} failed`);
   return passed === incidents.length ? 0 : 1;

@@ -114,5 +114,7 @@ function commandOf(subcommand: string, { folder, network }: Pod, { times }: PodC
 
 function run({ name, network, folder }: Pod, container: string, command: readonly string[], env = {}): PodProcess {
   const logFile = join(folder, `${container}.log`);
-  return new PodProcess({ network, command, logFile, env: { POD_NAME: name, POD_IP: network.ip, ...env } });
+  // In a shared directory, checkers of different PID namespaces would remove each other's files as abandoned.
+  const podEnv = { POD_NAME: name, POD_IP: network.ip, TMPDIR: folder };
+  return new PodProcess({ network, command, logFile, env: { ...podEnv, ...env } });
 }
