@@ -22,7 +22,7 @@ export const LEASE_TIMING: LeadershipTiming = { leaseMs: 15_000, renewMs: 10_000
 export function leaseTiming(seconds = LEASE_TIMING.leaseMs / 1_000): LeadershipTiming {
   const scale = (seconds * 1_000) / LEASE_TIMING.leaseMs;
   const { leaseMs, renewMs, retryMs } = LEASE_TIMING;
-  return { leaseMs: leaseMs * scale, renewMs: renewMs * scale, retryMs: retryMs * scale };
+  return { leaseMs: leaseMs * scale, renewMs: Math.round(renewMs * scale), retryMs: retryMs * scale };
 }
 
 export interface LeadershipOptions extends LeaseClientOptions {
