@@ -167,7 +167,6 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     reloader: options.reloader,
     applier: options.applier,
     onApply: options.onApply,
-    urgentAliases: config.watchedResources.filter(({ kind }) => kind === 'EndpointSlice').map(({ alias }) => alias),
     resyncMs: config.apply.resyncMs,
     restored: state.read()?.entries.filter(mayBeRetried) ?? [],
     isElected: options.isElected === true,

@@ -22,8 +22,6 @@ export interface CoordinatorOptions extends CycleOptions {
   readonly restored?: readonly ObjectRef[];
   /** Publish only during the terms that are passed to `lead`. By default the coordinator always publishes. */
   readonly isElected?: boolean;
-  /** Changes of these resources do not wait for the apply of an earlier render. */
-  readonly urgentAliases?: readonly string[];
   /** Whether another configuration answers the reviews. */
   readonly isOnTrial?: (() => boolean) | undefined;
   readonly onReport?: (report: ReconcileReport) => void;
@@ -128,9 +126,6 @@ export class Coordinator {
     this.#untakenSince ??= performance.now();
     this.#request();
     this.#revision++;
-    const { urgentAliases = [] } = this.options;
-    const parts = relist === undefined ? changes : [relist];
-    if (parts.some(({ alias }) => urgentAliases.includes(alias))) this.#rollout.expedite(this.#revision);
     if (this.#isStarted) this.options.onChange?.(changes, this.#revision, relist);
     return this.#revision;
   }

@@ -140,21 +140,6 @@ describe('backpressure', () => {
     expect(executions(shop)).toEqual([2, 2]);
   });
 
-  it('does not hold back endpoints, and still applies one render at a time', async () => {
-    applier.isHeld = true;
-    const watchedResources = CONFIG.watchedResources.map((watched) => ({ ...watched, kind: 'EndpointSlice' }));
-    const { coordinator } = open({ config: { ...CONFIG, watchedResources } }).runtime;
-    coordinator.start();
-    await applier.begun(1);
-    for (const line of ['two', 'three', 'four', 'five', 'six']) {
-      coordinator.change([site('a', { line })]);
-      await until(() => published() === `${line}\n`);
-    }
-    expect(applier.calls).toHaveLength(1);
-    applier.end();
-    await applier.begun(2);
-  });
-
   it('ends with a failed receipt, which makes no success, and the next cycle applies again', async () => {
     applier.failures = [failure('refused')];
     const shop = await opened();

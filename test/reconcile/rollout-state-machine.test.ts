@@ -70,8 +70,8 @@ class History {
   }
 
   /** Starts a cycle if the machine allows it. `step` runs its parts, so that other events can come in between. */
-  start(output, set, isUrgent = false) {
-    if (this.cycle.length > 0 || !mayRender(this.state, isUrgent)) return;
+  start(output, set) {
+    if (this.cycle.length > 0 || !mayRender(this.state)) return;
     const revision = this.renders.length;
     const render = { revision, resources: set === 0 ? [] : [{ name: `set ${set}` }], quarantined: [], term: this.term };
     this.renders.push(render);
@@ -138,7 +138,7 @@ const action = (weight, name, ...parameters) => ({ weight, arbitrary: fc.tuple(f
 const OUTPUT = fc.constantFrom('new', 'new', 'new', 'same', 'unwritable', 'deferred');
 const ACTION = fc.oneof(
   action(4, 'run', OUTPUT, fc.nat(6)),
-  action(2, 'start', OUTPUT, fc.nat(6), fc.boolean()),
+  action(2, 'start', OUTPUT, fc.nat(6)),
   action(5, 'step'),
   action(3, 'confirm', fc.nat(2)),
   action(2, 'failReload'),

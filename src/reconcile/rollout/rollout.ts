@@ -39,8 +39,6 @@ const NOTHING: ApplyResult = { applied: 0, pruned: 0, failures: [] };
 export class Rollout {
   #state = INITIAL;
   #term = AbortSignal.abort();
-  /** The revision of the newest urgent change, until a render that has it is published. */
-  #urgentRevision: number | undefined;
   #onTransition: (() => void) | undefined;
   /** Undefined if the current apply is that of a held render. */
   #applyStartedAt: number | undefined;
@@ -78,7 +76,6 @@ export class Rollout {
     this.#term = term;
     const published = await this.#outputs?.publish(rendered, term);
     if (published === undefined) return {};
-    if (revision >= (this.#urgentRevision ?? 0)) this.#urgentRevision = undefined;
     const resources = applier === undefined ? [] : await host.request('resources', { render: rendered.render });
     const render = { revision, occurrence: published.occurrence, resources, quarantined: rendered.quarantined };
     if (!term.aborted) this.#dispatch({ type: 'queued', render });
@@ -87,14 +84,7 @@ export class Rollout {
 
   /** Resolves when the next cycle may start. Only the reconcile loop waits here. */
   async ready(): Promise<void> {
-    while (!mayRender(this.#state, this.#urgentRevision !== undefined))
-      await new Promise<void>((resolve) => (this.#onTransition = resolve));
-  }
-
-  /** Lets cycles start during an apply, until this revision is published. */
-  expedite(revision: number): void {
-    this.#urgentRevision = revision;
-    this.#onTransition?.();
+    while (!mayRender(this.#state)) await new Promise<void>((resolve) => (this.#onTransition = resolve));
   }
 
   /** Call when the role changes, and on shutdown. */

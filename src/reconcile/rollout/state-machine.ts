@@ -126,14 +126,10 @@ export function transition(state: State, event: Event, needsApply: NeedsApply): 
   }
 }
 
-/**
- * Whether the next cycle may start. This keeps rendering from outpacing the API writes. An urgent cycle does not wait for
- * an apply, but the queue stays bounded.
- */
-export function mayRender(state: State, isUrgent = false): boolean {
+/** Whether the next cycle may start. This keeps rendering from outpacing the API writes. */
+export function mayRender(state: State): boolean {
   const { name } = state.phase;
-  const awaitsReceipt = name === 'applying' || (name === 'cancelling' && runningAt(state) !== -1);
-  if (awaitsReceipt && !isUrgent) return false;
+  if (name === 'applying' || (name === 'cancelling' && runningAt(state) !== -1)) return false;
   return new Set(unapplied(state).map(({ resources }) => resources)).size < MAX_RESOURCE_SETS;
 }
 
