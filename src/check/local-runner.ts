@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { accessSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -157,6 +157,8 @@ export class LocalRunner implements CheckRunner {
       const running = this.start(program, directory, control, waiting);
       this.standby?.prepare();
       const end = await running;
+      // If a cleaner of temporary files has removed the directory meanwhile, the failure is no verdict on the files.
+      if (end.kind === 'exited' && end.code !== 0) accessSync(directory);
       if (waiting === undefined) await removeFiles(directory, files, control.isBackground);
       return end;
     } finally {
