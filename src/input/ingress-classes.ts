@@ -1,3 +1,4 @@
+import { IS_DEFAULT } from '../cluster/webhook/default-class.js';
 import { type OwnedResource, ownerName, watchOf } from '../cluster/webhook/owner-references.js';
 import type { OfflineCluster } from '../manifests/offline-cluster.js';
 import { UsageError } from '../util/usage-error.js';
@@ -9,7 +10,6 @@ import type { TypeMeta } from './schemas.js';
 import { examples, singleLine } from './summary.js';
 
 const NETWORKING = 'networking.k8s.io/v1';
-export const IS_DEFAULT = 'ingressclass.kubernetes.io/is-default-class';
 const COMPATIBILITY = 'rendergate.dev/compatibility';
 
 /** Decides which Ingresses belong to this controller. Without `ownership` by class, every Ingress counts as served. */

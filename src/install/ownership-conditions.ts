@@ -2,12 +2,14 @@ import type { OwnerNames, OwnNames } from '../cluster/webhook/owner-index.js';
 import { hasOwnerCel, type OwnedResource, ownerNameCel, ownerReferences } from '../cluster/webhook/owner-references.js';
 import { newOrOld } from '../cluster/webhook/selection-condition.js';
 import type { MatchCondition } from '../cluster/webhook/webhook-configuration.js';
+import { isSameKind } from '../config/ownership.js';
 import { allOf, isResource, not, type RequestCondition } from './request-condition.js';
 
 /** The API server limits the length and the cost of an expression. */
 const MAX_NAMES = 250;
 /** One expression repeats the names of a parent for every kind of child. */
 const MAX_NAMES_LENGTH = 8_000;
+const INGRESS = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress' };
 
 /** The requests that `ownership` lets fail open: an outage blocks an object only if it names a class or parent of ours. */
 export function nonBlockingByOwnership(names: OwnNames): RequestCondition[] {
@@ -52,13 +54,19 @@ function ownersIn({ ownership }: OwnedResource, names: OwnNames): OwnerNames[] {
   return ownership.owners.flatMap((alias) => names[alias] ?? []);
 }
 
+/** Kubernetes defines the default class only for Ingresses. For other kinds, the templates decide. */
+function servesClassless(watched: OwnedResource, names: OwnNames): boolean {
+  if (!watched.ownership.hasDefaultClass) return false;
+  return !isSameKind(watched, INGRESS) || ownersIn(watched, names).some(({ ownsDefault }) => ownsDefault);
+}
+
 /** If we have too many owners of one kind to list them, any owner of that kind counts as ours. */
 function namesOwnOwner(watched: OwnedResource, names: OwnNames): RequestCondition {
   const owners = ownersIn(watched, names).map((owner) => owner.watched);
   const unlisted = ownersIn(watched, names).filter((owner) => !isListable(owner));
   const isUnlisted = (owner: OwnedResource): boolean => unlisted.some((one) => one.watched === owner);
   const ownKeys = ({ alias }: OwnedResource): string[] => [
-    ...(watched.ownership.hasDefaultClass ? [''] : []),
+    ...(servesClassless(watched, names) ? [''] : []),
     ...(names[alias]?.own ?? []),
   ];
   return {

@@ -57,7 +57,7 @@ const legacyClass = (name: string): Record<string, string> => ({ 'kubernetes.io/
 const ROUTES: [string, string, Write][] = [
   ['an Ingress of our class', 'validate', newIngress('haproxy')],
   ['an Ingress of our later class', 'validate', newIngress('later')],
-  ['an Ingress without a class', 'validate', newIngress(undefined)],
+  ['an Ingress without a class', 'best-effort', newIngress(undefined)],
   ['our class by annotation', 'validate', newIngress(undefined, legacyClass('haproxy'))],
   [
     'a foreign annotation on our Ingress',
@@ -191,6 +191,26 @@ describe('arming the webhook on a real kube-apiserver', () => {
 
   it.each(ROUTES)('sends %s to %s', async (_title, name, write) => {
     expect(await calledBy(write)).toBe(name);
+  });
+
+  it('reviews an Ingress without a class, and blocks it in an outage, while our class is the default', async () => {
+    const markDefault = (value: string | null): Promise<unknown> => {
+      const annotations = { 'ingressclass.kubernetes.io/is-default-class': value };
+      return client.json(patch(`${CLASSES}/haproxy`, { metadata: { annotations } }));
+    };
+    // The API server gives a new Ingress the default class, so only an older one has none.
+    await client.json(post(INGRESSES, ingress('classless', { spec: { ingressClassName: undefined } })));
+    const update = patch(`${INGRESSES}/classless`, { metadata: { annotations: BAD } });
+
+    await markDefault('true');
+    await answers(update, '"validate.rendergate.dev" denied');
+    await first.stop();
+    expect(await dryRun(update)).toContain('failed calling webhook "validate.');
+
+    await first.start();
+    await markDefault(null);
+    await routes(update, 'best-effort');
+    await client.json(remove(`${INGRESSES}/classless`));
   });
 
   it('follows a live change of selectors and templates', async () => {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
+import { isDefaultClass } from './default-class.js';
 import { type OwnedResource, ownerName, ownerReferences, ownersOf } from './owner-references.js';
 
 /** A resource of classes, and the resources whose `ownership` leads to it. */
@@ -18,6 +19,8 @@ export interface OwnerNames {
   readonly controller: string;
   readonly own: readonly string[];
   readonly foreign: readonly string[];
+  /** Whether one of `own` is a default IngressClass. */
+  readonly ownsDefault: boolean;
 }
 
 /** By alias. It lacks the resources of which any object may be served. Only classes and parents have their names listed. */
@@ -25,8 +28,13 @@ export type OwnNames = Readonly<Record<string, OwnerNames>>;
 
 type Side = 'own' | 'foreign' | undefined;
 
+interface ClassLink {
+  readonly controller: string;
+  readonly isDefault: boolean;
+}
+
 /** What an object names: a controller, or the keys of its class or parents. */
-type Link = string | readonly { readonly alias: string; readonly key: string }[];
+type Link = ClassLink | readonly { readonly alias: string; readonly key: string }[];
 
 /** Tracks which classes and parents of a family belong to its controller. */
 export class OwnerIndex {
@@ -78,7 +86,8 @@ export class OwnerIndex {
   }
 
   #linkOf(watched: OwnedResource, object: unknown, namespace: string): Link {
-    if (watched.ownership.by === 'controller') return ownerName(watched, object) ?? '';
+    if (watched.ownership.by === 'controller')
+      return { controller: ownerName(watched, object) ?? '', isDefault: isDefaultClass(object) };
     const references = ownerReferences(watched, ownersOf(watched, this.tracked), object, namespace);
     return references.map(({ owner, key }) => ({ alias: owner.alias, key }));
   }
@@ -86,13 +95,20 @@ export class OwnerIndex {
   #namesOf(watched: OwnedResource): OwnerNames {
     const keys = [...(this.#links.get(watched.alias)?.keys() ?? [])].sort();
     const on = (side: Side): string[] => keys.filter((key) => this.#sideOf(watched.alias, key) === side);
-    return { watched, controller: this.family.controller, own: on('own'), foreign: on('foreign') };
+    const own = on('own');
+    const ownsDefault = own.some((key) => this.#isDefault(watched.alias, key));
+    return { watched, controller: this.family.controller, own, foreign: on('foreign'), ownsDefault };
+  }
+
+  #isDefault(alias: string, key: string): boolean {
+    const link = this.#links.get(alias)?.get(key);
+    return link !== undefined && 'controller' in link && link.isDefault;
   }
 
   #sideOf(alias: string, key: string): Side {
     const link = this.#links.get(alias)?.get(key);
     if (link === undefined) return undefined;
-    if (typeof link === 'string') return link === this.family.controller ? 'own' : 'foreign';
+    if ('controller' in link) return link.controller === this.family.controller ? 'own' : 'foreign';
     const hasDefault = this.tracked.some((one) => one.alias === alias && one.ownership.hasDefaultClass);
     const sides = link.map((owner) => (hasDefault && owner.key === '' ? 'own' : this.#sideOf(owner.alias, owner.key)));
     if (sides.includes('own')) return 'own';

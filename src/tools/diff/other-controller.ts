@@ -6,7 +6,8 @@ import type { RenderConfig } from '../../config/render-config.js';
 import { valueAt } from '../../config/schema-issues.js';
 import { Gateways } from '../../input/gateway/gateways.js';
 import { mappingsAt, parentsOf, specOf } from '../../input/gateway/references.js';
-import { classNameOf, IngressClasses, IS_DEFAULT } from '../../input/ingress-classes.js';
+import { isDefaultClass } from '../../cluster/webhook/default-class.js';
+import { classNameOf, IngressClasses } from '../../input/ingress-classes.js';
 import { examples, titleOf } from '../../input/summary.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import { OfflineCluster, removal } from '../../manifests/offline-cluster.js';
@@ -139,7 +140,7 @@ function missingGateways(routes: readonly ManifestObject[], all: readonly Stored
 
 /** The class of each Ingress, by `refKey`. */
 function ingressClasses(objects: readonly Stored[]): ReadonlyMap<string, string> {
-  const byDefault = objects.find(({ value }) => valueAt(value, ['metadata', 'annotations', IS_DEFAULT]) === 'true');
+  const byDefault = objects.find(({ value }) => isDefaultClass(value));
   const ingresses = objects.filter(({ kind }) => kind === 'Ingress');
   return new Map(ingresses.map((one) => [refKey(one), classNameOf(manifestOf(one)) ?? byDefault?.name ?? '(default)']));
 }

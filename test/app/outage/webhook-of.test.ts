@@ -47,7 +47,7 @@ describe('the webhook that matches a request', () => {
     ['validate', CORE, 'configmaps', {}],
     ['renderconfigs', CORE, 'configmaps', { namespace: 'gate' }],
     ['validate', NETWORKING, 'ingresses', OURS],
-    ['validate', NETWORKING, 'ingresses', withSpec({})],
+    ['best-effort', NETWORKING, 'ingresses', withSpec({})],
     ['validate', NETWORKING, 'ingresses', { ...OTHER, oldObject: OURS.object }],
     ['best-effort', NETWORKING, 'ingresses', OTHER],
     ['best-effort', NETWORKING, 'ingresses', { ...OURS, namespace: 'gate' }],
@@ -62,6 +62,20 @@ describe('the webhook that matches a request', () => {
     ['best-effort', GATEWAY, 'httproutes', withSpec({ parentRefs: [{ name: 'edge', namespace: 'blog' }] })],
   ])('is %s for %s/%s %j', (expected, group, resource, fields) => {
     expect(webhook(group, resource, fields)).toBe(expected);
+  });
+
+  it('is the blocking one for an Ingress without a class only while a class of ours is the default', () => {
+    const owners = shopOwners();
+    const afterMarking = (name: string, controller: string, isDefault: string): string => {
+      const metadata = { annotations: { 'ingressclass.kubernetes.io/is-default-class': isDefault } };
+      const text = JSON.stringify({ metadata, spec: { controller } });
+      owners.changed([{ alias: 'ingressclasses', namespace: '', name, text }]);
+      return webhook(NETWORKING, 'ingresses', withSpec({}), owners.names);
+    };
+
+    expect(afterMarking('other', 'example.org/other', 'true')).toBe('best-effort');
+    expect(afterMarking('ours', 'rendergate.dev/haproxy', 'true')).toBe('validate');
+    expect(afterMarking('ours', 'rendergate.dev/haproxy', 'false')).toBe('best-effort');
   });
 
   it('is the blocking one while ownership is unknown, or there are too many Gateways to name', () => {
