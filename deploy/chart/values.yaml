@@ -107,9 +107,9 @@ server:
   nodeSelector: {}
   # Tolerations of the Pods.
   tolerations: []
-  # Replaces the default, which prefers different nodes.
+  # Replaces the default preference for different nodes.
   affinity: {}
-  # Replaces the default, which prefers different zones.
+  # Replaces the default preference for different zones.
   topologySpreadConstraints: []
   # More environment variables for the main container.
   extraEnv: []
@@ -145,9 +145,9 @@ haproxy:
   nodeSelector: {}
   # Tolerations of the Pods.
   tolerations: []
-  # Replaces the default, which prefers different nodes.
+  # Replaces the default preference for different nodes.
   affinity: {}
-  # Replaces the default, which prefers different zones.
+  # Replaces the default preference for different zones.
   topologySpreadConstraints: []
   # More environment variables for the main container.
   extraEnv: []

@@ -1369,19 +1369,23 @@ spec:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: rendergate
                     app.kubernetes.io/component: server
-                topologyKey: kubernetes.io/hostname
+                matchLabelKeys:
+                  - pod-template-hash
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
+          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: rendergate
               app.kubernetes.io/component: server
+          matchLabelKeys:
+            - pod-template-hash
       initContainers:
         - name: checker
           image: rendergate:0.4.0
@@ -1779,19 +1783,23 @@ spec:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: rendergate
                     app.kubernetes.io/component: haproxy
-                topologyKey: kubernetes.io/hostname
+                matchLabelKeys:
+                  - pod-template-hash
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
+          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: rendergate
               app.kubernetes.io/component: haproxy
+          matchLabelKeys:
+            - pod-template-hash
       containers:
         - name: haproxy
           image: rendergate:0.4.0

@@ -1,6 +1,7 @@
 import { UsageError } from '../util/usage-error.js';
 import { type Component, type Manifest, selectorOf, USER, withoutEmpty } from './manifest.js';
 import { REFUSALS } from './refusals.js';
+import { spreading } from './spreading.js';
 import type { Values } from './values-schema.js';
 
 /** What the restricted Pod Security Standard requires of a Pod. */
@@ -28,7 +29,10 @@ export function memoryVolume(name: string): object {
 export function podSettings(component: Component, values: Values): object {
   const { priorityClassName, nodeSelector, tolerations, affinity, topologySpreadConstraints } = values[component];
   const scheduling = { priorityClassName, nodeSelector, tolerations, affinity, topologySpreadConstraints };
-  return { ...spreading(component), ...withoutEmpty({ imagePullSecrets: values.imagePullSecrets, ...scheduling }) };
+  return {
+    ...spreading(component, values),
+    ...withoutEmpty({ imagePullSecrets: values.imagePullSecrets, ...scheduling }),
+  };
 }
 
 export function podMetadata(component: Component, values: Values, annotations: object = {}): object {
@@ -41,20 +45,6 @@ export function podMetadata(component: Component, values: Values, annotations: o
 
 export function imageFields(image: string, values: Values): object {
   return withoutEmpty({ image, imagePullPolicy: values.image.pullPolicy });
-}
-
-/** Prefers different nodes and zones. A single-node cluster still runs every replica. */
-function spreading(component: Component): object {
-  const labelSelector = { matchLabels: selectorOf(component) };
-  const apart = { labelSelector, topologyKey: 'kubernetes.io/hostname' };
-  return {
-    affinity: {
-      podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: apart }] },
-    },
-    topologySpreadConstraints: [
-      { maxSkew: 1, topologyKey: 'topology.kubernetes.io/zone', whenUnsatisfiable: 'ScheduleAnyway', labelSelector },
-    ],
-  };
 }
 
 /** A new replica must be ready before an old one stops. */

@@ -36,8 +36,8 @@ const workload = {
   priorityClassName: name.describe('The PriorityClass of the Pods.'),
   nodeSelector: strings.describe('The labels that a node must have.'),
   tolerations: list.describe('Tolerations of the Pods.'),
-  affinity: mapping.describe('Replaces the default, which prefers different nodes.'),
-  topologySpreadConstraints: list.describe('Replaces the default, which prefers different zones.'),
+  affinity: mapping.describe('Replaces the default preference for different nodes.'),
+  topologySpreadConstraints: list.describe('Replaces the default preference for different zones.'),
 };
 
 const section = z.record(z.string(), z.unknown()).optional();

@@ -101,6 +101,10 @@ nodeSelector:
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- /* src/install/spreading.ts explains which field gets which key. */}}
+{{- $node := "kubernetes.io/hostname" }}
+{{- $zone := "topology.kubernetes.io/zone" }}
+{{- $hasDefaults := and (empty $values.affinity) (empty $values.topologySpreadConstraints) }}
 affinity:
   {{- with $values.affinity }}
   {{- toYaml . | nindent 2 }}
@@ -109,7 +113,8 @@ affinity:
     preferredDuringSchedulingIgnoredDuringExecution:
       - weight: 100
         podAffinityTerm:
-          topologyKey: kubernetes.io/hostname
+          topologyKey: {{ ternary $zone $node $hasDefaults }}
+          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels:
               {{- $selector | nindent 14 }}
@@ -119,7 +124,8 @@ topologySpreadConstraints:
   {{- toYaml . | nindent 2 }}
   {{- else }}
   - maxSkew: 1
-    topologyKey: topology.kubernetes.io/zone
+    topologyKey: {{ ternary $node $zone $hasDefaults }}
+    matchLabelKeys: [pod-template-hash]
     whenUnsatisfiable: ScheduleAnyway
     labelSelector:
       matchLabels:
