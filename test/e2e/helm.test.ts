@@ -165,6 +165,8 @@ scenario('helm install with only the image set', (step) => {
 
   step('stops cleanly on uninstall and leaves only its namespace and the CRDs', async (cluster) => {
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
+    // A new install would fail while this namespace terminates.
+    expect(await cluster.kubectl(['get', 'namespaces'])).not.toContain('rendergate-published');
     await cluster.kubectl(['delete', 'namespace', 'shop', TIMEOUT]);
     await cluster.kubectl(['wait', '--for=delete', 'pods', '--all', '-n', 'rendergate', TIMEOUT]);
 
