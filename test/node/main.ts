@@ -4,74 +4,96 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findAssets } from '../e2e/setup/assets.js';
-import { CHART, IMAGE, Installation, OWN, WAIT } from './installation.js';
+import { CHART_SCENARIOS } from './chart-scenarios.js';
+import { Comparison } from './comparison.js';
+import { INCIDENTS } from './incidents.js';
+import { Installation, OWN, type Scenario } from './installation.js';
 import { kindMachine, localMachine } from './machines.js';
-import { RELEASE, releasedChart } from './release.js';
+import { BEFORE_STREAM, RELEASE } from './release.js';
 import { SCENARIOS } from './scenarios.js';
+import { addShop } from './shop.js';
+import { upgradeFrom } from './upgrade.js';
 
-/** The default requests leave no room for the additional Pods of a rollout on two cores. */
-const VALUES = [
-  `image.repository=${IMAGE},service.type=ClusterIP,haproxy.drainSeconds=8,server.drainSeconds=3`,
-  'haproxy.resources.requests.cpu=100m,server.resources.requests.cpu=100m',
-].map((values) => `--set=${values}`);
+interface Step {
+  readonly name: string;
+  readonly group: string;
+  readonly run: Scenario;
+  /** An archive that it needs besides test.tar. */
+  readonly image?: string;
+}
 
 const { values, positionals } = parseArgs({ options: { kind: { type: 'boolean' } }, allowPositionals: true });
 const [images = '', ...chosen] = positionals;
-const names = chosen.length > 0 ? chosen : ['upgrade', ...Object.keys(SCENARIOS)];
-const unknown = names.find((name) => name !== 'upgrade' && !(name in SCENARIOS));
-if (unknown !== undefined)
-  throw new Error(`no scenario ${unknown}; choose upgrade, ${Object.keys(SCENARIOS).join(', ')}`);
+const comparison = new Comparison();
+
+/** The incidents come before the upgrades, which leave other values than the defaults. */
+const STEPS: readonly Step[] = [
+  ...Object.entries(values.kind ? {} : INCIDENTS).map(([name, incident]): Step => ({
+    name,
+    group: 'incidents',
+    image: 'traefik',
+    run: (install) => comparison.run(install, incident),
+  })),
+  ...Object.entries(CHART_SCENARIOS).map(([name, run]) => ({ name, group: 'chart', run })),
+  ...Object.entries({ 'upgrade-to-stream': BEFORE_STREAM, upgrade: RELEASE }).map(([name, commit]): Step => ({
+    name,
+    group: 'upgrades',
+    image: commit,
+    run: (install) => upgradeFrom(install, commit, directory),
+  })),
+  ...Object.entries(SCENARIOS).map(([name, run]) => ({ name, group: 'operations', run })),
+];
+
+const known = new Set(STEPS.flatMap(({ group, name }) => [group, name]));
+const unknown = chosen.find((name) => !known.has(name));
+if (unknown !== undefined) throw new Error(`no scenario ${unknown}; choose from ${[...known].join(', ')}`);
+const steps = STEPS.filter(({ name, group }) => chosen.length === 0 || chosen.includes(name) || chosen.includes(group));
 
 const assets = findAssets();
 if (assets !== undefined) process.env['PATH'] = `${dirname(assets.apiserver)}:${process.env['PATH']}`;
 const directory = mkdtempSync(join(tmpdir(), 'rg-node-'));
-const archives = ['test', ...(names.includes('upgrade') ? [RELEASE] : [])].map((tag) => resolve(images, `${tag}.tar`));
-const machine = (values.kind ? kindMachine : localMachine)(directory, archives);
+const tags = new Set(['test', ...steps.flatMap(({ image }) => image ?? [])]);
+const archives = [...tags].map((tag) => resolve(images, `${tag}.tar`));
+const machine = values.kind ? kindMachine(directory, archives) : localMachine(directory, archives, 2);
 const install = new Installation(machine);
 
-function deploy(chart: string, tag: string): Promise<string> {
-  const image = `--set-string=image.tag=${tag}`;
-  return install.helm('upgrade', '--install', 'rendergate', chart, '--create-namespace', image, ...VALUES, ...WAIT);
-}
-
-async function installAndUpgrade(): Promise<string> {
-  await deploy(releasedChart(directory), RELEASE);
-  await install.addTenants();
-  const requests = await install.withoutLoss(async () => {
-    await deploy(CHART, 'test');
-    await install.helm('rollback', 'rendergate', ...WAIT);
-    await deploy(CHART, 'test');
-    await install.untilHealthy();
-  });
-  return `all ${requests} requests passed an upgrade from ${RELEASE}, its rollback and another upgrade`;
-}
-
 async function installAnew(): Promise<string> {
-  await deploy(CHART, 'test');
+  await machine.start();
+  await install.deploy();
   await install.addTenants();
+  await addShop(install);
+  await install.untilServed();
+  await install.untilHealthy();
   return 'all hosts are served';
 }
 
-/** Later scenarios would start from the broken installation, so the first failure ends the run. */
-async function runAll(): Promise<void> {
-  const first = names.includes('upgrade') ? { upgrade: installAndUpgrade } : { install: installAnew };
-  const rest = Object.entries(SCENARIOS).filter(([name]) => names.includes(name));
-  for (const [name, run] of [...Object.entries(first), ...rest]) {
-    const started = performance.now();
-    const result = await run(install);
-    await install.untilHealthy();
-    console.log(`${name}: ${result} (${Math.round((performance.now() - started) / 1000)} s)`);
-  }
+async function report(name: string, run: () => Promise<string>): Promise<void> {
+  const started = performance.now();
+  const result = await run();
+  console.log(`${name}: ${result} (${Math.round((performance.now() - started) / 1000)} s)`);
+}
+
+/** The kubelet deletes a Pod's logs with the Pod, so they are copied. */
+async function recordFailure(name: string, error: unknown): Promise<string> {
+  process.exitCode = 1;
+  console.error(error, await install.kubectl('get', 'pods', ...OWN, '-o=wide').catch(String));
+  for (const node of machine.nodes)
+    await install.shell(`cp -r /var/log/pods /var/log/failed-${name}`, node).catch(String);
+  return 'FAILED';
 }
 
 try {
-  await machine.start();
-  await runAll();
+  await report('install', installAnew);
+  for (const { name, run } of steps) {
+    await report(name, () => run(install).catch((error) => recordFailure(name, error)));
+    // An installation that does not recover ends the run.
+    await install.untilHealthy();
+  }
 } catch (error) {
-  process.exitCode = 1;
-  console.error(error, await install.kubectl('get', 'pods', ...OWN, '-o=wide').catch(String));
-  console.error(`The state of the node is in ${directory}`);
+  await recordFailure('run', error);
 } finally {
+  console.log(`\n${comparison.table}`);
   await machine.remove();
   if (process.exitCode === undefined) rmSync(directory, { recursive: true });
+  else console.error(`The state of the nodes is in ${directory}`);
 }

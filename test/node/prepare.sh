@@ -1,20 +1,23 @@
 #!/usr/bin/env bash
 # Usage: prepare.sh DIRECTORY
-# Installs the programs of the node, and puts two image archives into the directory: test.tar of this checkout, and that of
-# release 0.3.0. Only what is the same for every checkout is cached. Needs root.
+# Installs the programs of the nodes, and puts image archives into the directory: test.tar of this checkout, traefik.tar, and
+# one for each commit in release.ts. Only what is the same for every checkout is cached. Needs root.
 set -euo pipefail
 images=$(realpath "$1")
 cd "$(dirname "$0")/../.."
-cache=/var/cache/rendergate/node release=f4339e16
+cache=/var/cache/rendergate/node programs=/var/cache/rendergate/programs
 
 mkdir -p $cache
 # Each build ends by removing all containers of buildah.
 exec 9>$cache/lock
 flock 9
-test/node/install-programs.sh /var/cache/rendergate/programs/runtime
-if [ ! -e $cache/$release.tar ]; then
-  test/node/build-image.sh $cache/partial.tar $release
-  mv $cache/partial.tar $cache/$release.tar
-fi
-ln -sf $cache/$release.tar "$images/"
+test/node/install-programs.sh $programs/runtime
+for commit in f4339e16 4fff9293; do
+  if [ ! -e $cache/$commit.tar ]; then
+    test/node/build-image.sh $cache/partial.tar $commit
+    mv $cache/partial.tar $cache/$commit.tar
+  fi
+  ln -sf $cache/$commit.tar "$images/"
+done
+PATH=$PATH:$programs/bin test/node/pack-program.sh "$images/traefik.tar" example.com/traefik:test traefik
 test/node/build-image.sh "$images/test.tar"

@@ -6,9 +6,15 @@ import { PROJECT_ROOT } from '../support/project.js';
 /** The commit is also the tag of its image. */
 export const RELEASE = LATEST_RELEASE;
 
-/** Unpacks the chart of the release below the directory, and returns its path. */
-export function releasedChart(directory: string): string {
-  const input = execFileSync('git', ['archive', RELEASE, 'deploy/chart'], { cwd: PROJECT_ROOT, maxBuffer: Infinity });
+/** The last commit whose proxies read only Secrets. */
+export const BEFORE_STREAM = '4fff9293';
+
+/** Unpacks the chart of a commit below the directory, and returns its path. */
+export function releasedChart(directory: string, commit: string = RELEASE): string {
+  const input = execFileSync('git', ['archive', `--prefix=${commit}/`, commit, 'deploy/chart'], {
+    cwd: PROJECT_ROOT,
+    maxBuffer: Infinity,
+  });
   execFileSync('tar', ['-x'], { cwd: directory, input });
-  return join(directory, 'deploy/chart');
+  return join(directory, commit, 'deploy/chart');
 }

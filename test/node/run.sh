@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Usage: run.sh [SCENARIO...]
-# Builds the images, and runs the scenarios on a node in namespaces of this machine. Needs root. See README.md.
+# Builds the images, and runs the scenarios on two nodes in namespaces of this machine. Needs root. See README.md.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 images=$(mktemp -d)

@@ -1,24 +1,16 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CHART, eventually, type Installation, OWN, TENANTS, WAIT } from './installation.js';
+import { CHART, eventually, type Installation, OWN, type Scenario, TENANTS, WAIT } from './installation.js';
+import { containerOf, idOf, isReady, metricOf, namesOf } from './pods.js';
 
-/** Leaves the installation as it found it, and returns what it measured. */
-type Scenario = (install: Installation) => Promise<string>;
-
-const namesOf = (pods): string[] => pods.map(({ metadata }) => metadata.name).sort();
-const isReady = ({ status }): boolean =>
-  status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
-const containerOf = ({ status }, name) =>
-  [...(status.initContainerStatuses ?? []), ...status.containerStatuses].find((one) => one.name === name);
-const idOf = (container): string => container.containerID.replace('containerd://', '');
 const upgrade = (install, ...options) => install.helm('upgrade', 'rendergate', CHART, '--reuse-values', ...options);
 const rollBack = (install) => install.helm('rollback', 'rendergate', ...WAIT);
 
-/** Whether the proxies send requests to cluster IPs, as each of them says. */
+/** Whether the proxies lack a confirmation of their addresses, as each of them says. */
 async function unconfirmed(install: Installation): Promise<boolean[]> {
-  const ask = ({ status }) => install.shell(`curl -sS -m 5 'http://${status.podIP}:8081/readyz?verbose'`);
-  const notes = await Promise.all((await install.pods('haproxy')).map(ask));
-  return notes.map((note) => note.includes('no leader confirms'));
+  const ask = (pod) => metricOf(install, pod, 'rendergate_proxy_stale');
+  const values = await Promise.all((await install.pods('haproxy')).map(ask));
+  return values.map((value) => value === 1);
 }
 
 const setting: Scenario = async (install) => {
@@ -55,12 +47,12 @@ const brokenFollower: Scenario = async (install) => {
 const deadFollower: Scenario = async (install) => {
   const [pod] = await install.pods('haproxy');
   const ctr = `ctr -n k8s.io task list | awk '$1 == "${idOf(containerOf(pod, 'follow'))}" { print $2 }'`;
-  const script = await install.shell(ctr);
+  const script = await install.shell(ctr, pod.spec.nodeName);
   await install.withoutLoss(async () => {
     // A stopped script cannot restart the follower.
-    await install.shell(`kill -STOP ${script}; pkill -KILL -P ${script}`);
+    await install.shell(`kill -STOP ${script}; pkill -KILL -P ${script}`, pod.spec.nodeName);
     await assert.rejects(install.rendergate('status'), /follower down/);
-    await install.shell(`kill -CONT ${script}`);
+    await install.shell(`kill -CONT ${script}`, pod.spec.nodeName);
     await install.untilHealthy();
   });
   return 'status named it';
@@ -69,7 +61,7 @@ const deadFollower: Scenario = async (install) => {
 async function stopFollower(install: Installation): Promise<number> {
   const [pod] = await install.pods('haproxy');
   const before = containerOf(pod, 'follow');
-  await install.shell(`ctr -n k8s.io task kill -s TERM ${idOf(before)}`);
+  await install.shell(`ctr -n k8s.io task kill -s TERM ${idOf(before)}`, pod.spec.nodeName);
   const restarted = await eventually(async () => {
     const same = (await install.pods('haproxy')).find(({ metadata }) => metadata.name === pod.metadata.name);
     assert.ok(containerOf(same, 'follow').restartCount > before.restartCount && isReady(same));
@@ -102,7 +94,7 @@ const outOfMemory: Scenario = async (install) => {
     for (const [component, names] of Object.entries(containers)) {
       for (const name of names) {
         const pod = (await install.pods(component)).at(-1);
-        await install.shell(exhaustMemory(idOf(containerOf(pod, name))));
+        await install.shell(exhaustMemory(idOf(containerOf(pod, name))), pod.spec.nodeName);
         results.push(`${name} ${Math.round(await install.untilHealthy())} s`);
       }
     }
@@ -131,13 +123,14 @@ const apiServerAway: Scenario = async (install) => {
   const addresses = (await install.pods('haproxy')).map(({ status }) => status.podIP);
   const requests = await install.withoutLoss(async () => {
     // A controller manager ends when it loses its Lease. One that went on would mark every Pod as not Ready.
-    await install.shell('pkill -STOP kube-apiserver; pkill -KILL kube-controller');
+    await install.signal('kube-apiserver', 'STOP');
+    await install.signal('kube-controller-manager', 'KILL');
     try {
       await sleep(120_000);
       for (const address of addresses)
         assert.doesNotMatch(await install.shell(`curl -sS 'http://${address}:8081/readyz?verbose'`), /confirms/);
     } finally {
-      await install.shell('pkill -CONT kube-apiserver');
+      await install.signal('kube-apiserver', 'CONT');
     }
     await install.untilHealthy();
   });

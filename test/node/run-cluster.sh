@@ -1,15 +1,23 @@
 #!/usr/bin/env bash
-# Usage: run-node.sh STATE_DIRECTORY IMAGE_ARCHIVE...
-# Runs a one-node cluster until standard input ends, and then kills all its processes, as a power cut would. A later run
-# with the same directory is the reboot. It prints the ID of a process whose namespaces a client can enter.
-# The node has its own namespaces and cgroup, has no route out, and changes no setting of the machine. It needs cgroup v1.
+# Usage: run-cluster.sh STATE_DIRECTORY NODES IMAGE_ARCHIVE...
+# Runs a cluster until standard input ends, and then kills all its processes, as a power cut would. A later run with the
+# same directory is the reboot. It prints the ID of a process whose namespaces a client can enter.
+# The cluster has its own namespaces and cgroup, has no route out, and changes no setting of the machine. It needs cgroup v1.
+#
+# node-N has the address 198.18.0.N and the Pods 198.18.N.0/24. node-1 also runs the control plane, and routes between the
+# others. There, /run/NAME.pid has the process ID of each daemon and node.
 set -euo pipefail
 stage=${RENDERGATE_NODE_STAGE:-}
-state=$1
+number=${RENDERGATE_NODE_NUMBER:-1}
+state=$1 nodes=$2 archives=("${@:3}")
 
-address=198.18.0.1
-pod_network=198.18.1.0/24
+node=node-$number
+address=198.18.0.$number
+pod_network=198.18.$number.0/24
+control_plane=198.18.0.1
+cluster_network=198.18.0.0/16
 service_network=198.19.0.0/16
+certificate=$state/node-1/lib/admin.crt
 
 mount_cgroups() {
   mount -t tmpfs none /sys/fs/cgroup
@@ -24,42 +32,54 @@ retry() {
     if "$@" &>/dev/null; then return; fi
     sleep 0.3
   done
-  echo "run-node: $* keeps failing; the logs are in $state/log" >&2
+  echo "run-cluster: $* keeps failing; the logs are in $state/$node/log" >&2
   exit 1
 }
 
 # Restarts the program when it ends, as a service manager does.
 daemon() {
-  while :; do "$@" || sleep 1; done </dev/null &>>"/var/log/$1.log" &
+  while :; do
+    "$@" &
+    echo $! >"/run/$1.pid"
+    wait $! || sleep 1
+  done </dev/null &>>"/var/log/$1.log" &
 }
 
-# Outside the node: creates its cgroup, and removes it afterwards.
+# Moves this shell to a new child of its cgroup.
+enter_cgroup() {
+  local hierarchy
+  for hierarchy in /sys/fs/cgroup/*; do mkdir "$hierarchy/$1"; done
+  cp /sys/fs/cgroup/cpuset/cpuset.{cpus,mems} "/sys/fs/cgroup/cpuset/$1/"
+  for hierarchy in /sys/fs/cgroup/*; do
+    echo $BASHPID >"$hierarchy/$1/cgroup.procs"
+    [ ! -e "$hierarchy/$1/cpu.shares" ] || echo 8192 >"$hierarchy/$1/cpu.shares"
+  done
+}
+
+# Outside the cluster: creates its cgroup, and removes it afterwards.
 supervise() {
   mount_cgroups
-  local groups=() hierarchy
-  for hierarchy in /sys/fs/cgroup/*; do groups+=("$hierarchy/rendergate-node-$$"); done
-  mkdir "${groups[@]}"
-  cp /sys/fs/cgroup/cpuset/cpuset.{cpus,mems} "/sys/fs/cgroup/cpuset/rendergate-node-$$/"
   (
-    for group in "${groups[@]}"; do
-      echo $BASHPID >"$group/cgroup.procs"
-      [ ! -e "$group/cpu.shares" ] || echo 8192 >"$group/cpu.shares"
-    done
+    enter_cgroup "rendergate-node-$$"
     exec env -i PATH="$PATH" CNI_PATH="$CNI_PATH" RENDERGATE_NODE_STAGE=boot \
       unshare --cgroup --ipc --mount --net --pid --uts --kill-child catatonit -- bash "$0" "$@"
   ) || true
-  retry find "${groups[@]}" -depth -type d -delete
+  retry find /sys/fs/cgroup/*/"rendergate-node-$$" -depth -type d -delete
 }
 
 make_file_system() {
-  mount -t proc none /proc
   umount --recursive /sys/fs/cgroup
   mount -t sysfs -o ro none /sys
   mount_cgroups
   mount -t tmpfs none /run
-  mkdir -p "$state/lib" "$state/log"
-  mount --bind "$state/lib" /var/lib
-  mount --bind "$state/log" /var/log
+  mkdir -p "$state/$node"/{lib,log}
+  mount --bind "$state/$node/lib" /var/lib
+  mount --bind "$state/$node/log" /var/log
+  cd /var/lib
+}
+
+# The other nodes inherit these mounts.
+protect_machine() {
   echo "nameserver $address" >/run/resolv.conf
   mount --bind /run/resolv.conf /etc/resolv.conf
   mount --bind /dev/null /dev/kmsg
@@ -81,21 +101,39 @@ END
 }
 
 make_network() {
-  hostname node
+  hostname "$node"
   ip link set lo up
   ip link add eth0 up type veth peer name eth0-peer
   ip link set eth0-peer up
   ip address add $address/32 dev eth0
   # kube-proxy rewrites only packets that have a route.
   ip route add $service_network dev eth0
+  echo 1 >/proc/sys/net/ipv4/ip_forward
+}
+
+# Process 1 is in the network of node-1.
+join_network() {
+  hostname "$node"
+  ip -batch - <<END
+link set lo up
+link add name eth0 up type veth peer name $node netns 1
+address add $address peer $control_plane dev eth0
+route add $cluster_network via $control_plane
+route add $service_network via $control_plane
+END
+  nsenter --net --target 1 ip -batch - <<END
+link set $node up
+address add $control_plane peer $address dev $node
+route add $pod_network via $address
+END
 }
 
 start_control_plane() {
   [ -e admin.crt ] || openssl req -x509 -newkey rsa:2048 -nodes -keyout admin.key -out admin.crt -subj /O=system:masters/CN=admin \
     -addext "subjectAltName=IP:$address,IP:${service_network%.0/*}.1,DNS:kubernetes.default.svc" 2>/dev/null
   {
-    kubectl config set-cluster node --server https://$address:6443 --certificate-authority "$PWD/admin.crt"
-    kubectl config set-credentials admin --client-certificate "$PWD/admin.crt" --client-key "$PWD/admin.key"
+    kubectl config set-cluster node --server https://$address:6443 --certificate-authority "$certificate" --embed-certs
+    kubectl config set-credentials admin --client-certificate "$certificate" --client-key admin.key --embed-certs
     kubectl config set-context node --cluster node --user admin
     kubectl config use-context node
   } >/dev/null
@@ -111,14 +149,16 @@ start_control_plane() {
     --flex-volume-plugin-dir "$PWD/volume-plugins"
 }
 
-# An image whose only file is catatonit, for the sandboxes.
-make_pause_image() {
-  mkdir -p pause
-  tar -chf pause/layer.tar -C "$(dirname "$(type -P catatonit)")" catatonit
-  printf '{"os":"linux","architecture":"%s","config":{"Entrypoint":["/catatonit","-P"],"User":"65535"},"rootfs":{"type":"layers","diff_ids":["sha256:%.64s"]}}' \
-    "$(dpkg --print-architecture)" "$(sha256sum pause/layer.tar)" >pause/config.json
-  echo '[{"Config":"config.json","RepoTags":["localhost/pause:1"],"Layers":["layer.tar"]}]' >pause/manifest.json
-  tar -cf pause.tar -C pause config.json layer.tar manifest.json
+start_dns() {
+  cat >Corefile <<END
+. {
+  bind $address
+  kubernetes cluster.local {
+    kubeconfig $KUBECONFIG node
+  }
+}
+END
+  daemon coredns
 }
 
 start_runtime() {
@@ -141,8 +181,8 @@ END
   daemon containerd --config containerd.toml
   retry ctr version
   [ ! -e pause.tar ] || return 0
-  make_pause_image
-  for archive in pause.tar "$@"; do ctr -n k8s.io images import "$archive" >/dev/null; done
+  "$(dirname "$0")/pack-program.sh" pause.tar localhost/pause:1 catatonit -P
+  for archive in pause.tar "${archives[@]}"; do ctr -n k8s.io images import "$archive" >/dev/null; done
   sync
 }
 
@@ -150,8 +190,8 @@ start_kubelet() {
   cat >kubelet.yaml <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-authentication: { x509: { clientCAFile: $PWD/admin.crt } }
-clusterDNS: [$address]
+authentication: { x509: { clientCAFile: $certificate } }
+clusterDNS: [$control_plane]
 clusterDomain: cluster.local
 evictionHard: { imagefs.available: 0%, memory.available: 0%, nodefs.available: 0%, nodefs.inodesFree: 0% }
 failCgroupV1: false
@@ -162,44 +202,58 @@ oomScoreAdj: 0
 protectKernelDefaults: true
 volumePluginDir: $PWD/volume-plugins
 END
-  cat >Corefile <<END
-. {
-  bind $address
-  kubernetes cluster.local {
-    kubeconfig $KUBECONFIG node
-  }
-}
-END
   daemon kubelet --config kubelet.yaml --kubeconfig "$KUBECONFIG" --node-ip $address
   # The zeros keep it from setting the machine's conntrack limits.
-  daemon kube-proxy --kubeconfig "$KUBECONFIG" --cluster-cidr $pod_network --oom-score-adj 0 --conntrack-min 0 \
+  daemon kube-proxy --kubeconfig "$KUBECONFIG" --cluster-cidr $cluster_network --oom-score-adj 0 --conntrack-min 0 \
     --conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0
-  daemon coredns
-  retry kubectl get serviceaccount default
-  retry kubectl wait node/node --for condition=Ready
+}
+
+# Usage: start_worker NUMBER
+start_worker() {
+  (
+    enter_cgroup "node-$1"
+    export RENDERGATE_NODE_STAGE=worker RENDERGATE_NODE_NUMBER=$1
+    exec unshare --cgroup --ipc --mount --net --uts bash "$0" "$state" "$nodes" "${archives[@]}"
+  ) </dev/null >/dev/null &
+  echo $! >"/run/node-$1.pid"
+}
+
+run_worker() {
+  make_file_system
+  join_network
+  start_runtime
+  start_kubelet
+  wait
 }
 
 boot() {
   # /proc is still that of the machine.
-  local pid
+  local pid other
   read -r pid _ </proc/self/stat
+  mount -t proc none /proc
   make_file_system
+  protect_machine
   make_network
-  export HOME=/var/lib KUBECONFIG=/var/lib/kubeconfig
-  cd /var/lib
-  start_runtime "${@:2}"
+  echo $$ >"/run/$node.pid"
+  export HOME=/var/lib KUBECONFIG=$state/$node/lib/kubeconfig
   start_control_plane
+  start_dns
+  for other in $(seq 2 "$nodes"); do start_worker "$other"; done
+  start_runtime
   start_kubelet
+  retry kubectl get serviceaccount default
+  for other in $(seq "$nodes"); do retry kubectl wait "node/node-$other" --for condition=Ready; done
   echo "$pid"
   cat >/dev/null
 }
 
 if ! grep -q :memory: /proc/self/cgroup; then
-  echo 'run-node: this machine has cgroup v2; run the suite with --kind' >&2
+  echo 'run-cluster: this machine has cgroup v2; run the suite with --kind' >&2
   exit 1
 fi
 case $stage in
-  boot) boot "$@" ;;
+  boot) boot ;;
+  worker) run_worker ;;
   supervise) supervise "$@" ;;
   *) RENDERGATE_NODE_STAGE=supervise exec unshare --cgroup --mount bash "$0" "$@" ;;
 esac
