@@ -1015,6 +1015,17 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - secrets
+    resourceNames:
+      - rendergate-stream
+    verbs:
+      - get
+      - list
+      - watch
+      - update
+  - apiGroups:
+      - ""
+    resources:
       - configmaps
     resourceNames:
       - rendergate-config
@@ -1310,6 +1321,26 @@ spec:
       targetPort: https
       protocol: TCP
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: rendergate-servers
+  namespace: rendergate
+  labels:
+    app.kubernetes.io/name: rendergate
+    app.kubernetes.io/component: server
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: rendergate
+    app.kubernetes.io/component: server
+  ports:
+    - name: stream
+      port: 8444
+      targetPort: stream
+      protocol: TCP
+  publishNotReadyAddresses: true
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -1450,6 +1481,10 @@ spec:
             - rendergate-published/rendergate-published
             - --followers
             - rendergate-haproxy-followers
+            - --stream-port
+            - "8444"
+            - --stream-address
+            - rendergate-servers.rendergate.svc:8444
             - --leader-elect
             - --webhook-configuration
             - rendergate
@@ -1500,6 +1535,9 @@ spec:
               protocol: TCP
             - name: health
               containerPort: 8081
+              protocol: TCP
+            - name: stream
+              containerPort: 8444
               protocol: TCP
           startupProbe:
             httpGet:
@@ -1607,6 +1645,14 @@ spec:
         - port: 8443
           protocol: TCP
         - port: 8081
+          protocol: TCP
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: rendergate
+              app.kubernetes.io/component: haproxy
+      ports:
+        - port: 8444
           protocol: TCP
   egress:
     - ports:
@@ -2090,6 +2136,11 @@ spec:
                   containerName: haproxy
                   resource: limits.memory
                   divisor: "1"
+            - name: RENDERGATE_POD
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.name
           lifecycle:
             preStop:
               sleep:
