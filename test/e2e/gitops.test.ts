@@ -99,7 +99,7 @@ scenario('helm template | kubectl apply --server-side', (step) => {
 
       const rendered = await hooks(cluster, 'post-delete', ...values.map((file) => `--values=${file}`));
 
-      expect(rendered).toEqual([...runtimeObjects(options).map(idOf), 'Namespace/rendergate-published'].sort());
+      expect(rendered).toEqual(runtimeObjects(options).map(idOf).sort());
     }
   });
 

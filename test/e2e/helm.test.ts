@@ -165,8 +165,6 @@ scenario('helm install with only the image set', (step) => {
 
   step('stops cleanly on uninstall and leaves only its namespace and the CRDs', async (cluster) => {
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
-    // A new install would fail while this namespace terminates.
-    expect(await cluster.kubectl(['get', 'namespaces'])).not.toContain('rendergate-published');
     await cluster.kubectl(['delete', 'namespace', 'shop', TIMEOUT]);
     await cluster.kubectl(['wait', '--for=delete', 'pods', '--all', '-n', 'rendergate', TIMEOUT]);
 
@@ -182,5 +180,15 @@ scenario('helm install with only the image set', (step) => {
         'serviceaccount/default',
       ]);
     });
+  });
+
+  step('can be installed right after an uninstall', async (cluster) => {
+    const install = ['install', ...RENDERGATE, '--set=image.tag=missing'];
+    await cluster.helm(install);
+    await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
+
+    await cluster.helm(install);
+
+    expect(await cluster.kubectl(['get', 'namespace', 'rendergate-published'])).toContain('Active');
   });
 });

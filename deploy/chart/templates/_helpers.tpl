@@ -35,19 +35,6 @@ null removes a default, and `helm upgrade --reuse-values` passes none for a valu
 {{- .Release.Namespace }}-published
 {{- end }}
 
-{{/* Ends inside metadata, so that annotations can follow. */}}
-{{- define "rendergate.publishedNamespaceObject" -}}
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: {{ include "rendergate.publishedNamespace" . }}
-  labels:
-    {{- include "rendergate.labels" . | nindent 4 }}
-    pod-security.kubernetes.io/enforce: restricted
-    pod-security.kubernetes.io/audit: restricted
-    pod-security.kubernetes.io/warn: restricted
-{{- end }}
-
 {{/* No version label and no commonLabels: an upgrade during an outage must not need to write a class, which is reviewed. */}}
 {{- define "rendergate.fixedLabels" -}}
 app.kubernetes.io/name: rendergate

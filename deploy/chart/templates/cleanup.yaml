@@ -31,12 +31,4 @@ type: kubernetes.io/tls
 data: { tls.crt: "", tls.key: "" }
 {{- end }}
 {{- end }}
----
-# Helm waits for the deletion of a hook, but not for that of other objects. A new install fails while this one terminates.
-{{ include "rendergate.publishedNamespaceObject" . }}
-  annotations:
-    helm.sh/hook: post-delete
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    # Last, so that a namespace that is stuck does not keep the private keys above.
-    helm.sh/hook-weight: "1"
 {{- end }}
