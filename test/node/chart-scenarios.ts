@@ -26,7 +26,7 @@ function untilConnected(install: Installation): Promise<number> {
 const stream: Scenario = async (install) => {
   await untilConnected(install);
   const leader = await install.leader();
-  const standby = namesOf(await install.pods('server')).filter((name) => !leader.startsWith(name));
+  const standby = namesOf(await install.pods('server')).filter((name) => name !== leader);
   await install.kubectl('delete', 'pod', ...standby, ...OWN, '--wait=false');
   const seconds = await untilConnected(install);
   return `each proxy is connected to both servers, and again ${seconds.toFixed()} s after the standby was deleted`;
@@ -36,7 +36,6 @@ const stream: Scenario = async (install) => {
 const waitingChecker: Scenario = async (install) => {
   const commands = ['sh', '-c', 'for file in /proc/[0-9]*/cmdline; do tr "\\0" " " <$file; echo; done'];
   const leader = await install.leader();
-  const pod = namesOf(await install.pods('server')).find((name) => leader.startsWith(name))!;
   // One is started only after a check.
   await install.kubectl(
     'create',
@@ -48,7 +47,7 @@ const waitingChecker: Scenario = async (install) => {
     '--rule=checked.test/*=web:80',
   );
   await eventually(async () => {
-    const running = await install.kubectl('exec', pod, ...OWN, '-c=checker', '--', ...commands);
+    const running = await install.kubectl('exec', leader, ...OWN, '-c=checker', '--', ...commands);
     assert.match(running, /^\S*haproxy -f start\.pipe/m);
   }, 30_000);
   return 'an HAProxy waits for the next check';
@@ -96,12 +95,10 @@ const spread: Scenario = async (install) => {
 };
 
 const reinstall: Scenario = async (install) => {
-  const started = performance.now();
   await install.helm('uninstall', 'rendergate');
-  const seconds = (performance.now() - started) / 1000;
   await install.deploy();
   await install.untilServed();
-  return `the uninstall took ${seconds.toFixed()} s, and an install right after it serves all hosts`;
+  return 'an install right after the uninstall serves all hosts';
 };
 
 export const CHART_SCENARIOS: Readonly<Record<string, Scenario>> = {

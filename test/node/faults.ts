@@ -109,10 +109,23 @@ export const proxyWithoutApi: Fault = async (context) => {
   }
 };
 
+/** The API server keeps its connection to a webhook, so this refuses other servers until a review has passed. */
+async function moveReviewsTo(install: Installation, server: string): Promise<void> {
+  const rule = `OUTPUT ! -d ${server} -p tcp --dport 8443 -j REJECT --reject-with tcp-reset`;
+  const ingress = ['ingress', 'probe', '-n', 't1', '--class=rendergate', '--rule=probe.test/*=web:80'];
+  await install.shell(`iptables -w -I ${rule}`);
+  try {
+    await eventually(() => install.kubectl('create', ...ingress, '--dry-run=server'), 60_000);
+  } finally {
+    await install.shell(`iptables -w -D ${rule}`);
+  }
+}
+
 /** Kills the leader's checker whenever the kubelet has started it. */
 export const crashingChecker: Fault = async ({ install, onRepair }) => {
   const leader = await install.leader();
-  const { metadata, spec } = (await install.pods('server')).find((pod) => leader.startsWith(pod.metadata.name));
+  const { metadata, spec, status } = (await install.pods('server')).find((pod) => pod.metadata.name === leader);
+  await moveReviewsTo(install, status.podIP);
   const filter = `labels."io.kubernetes.pod.name"==${metadata.name},labels."io.kubernetes.container.name"==checker`;
   const kill = `ctr -n k8s.io containers list -q '${filter}' | xargs -n 1 ctr -n k8s.io task kill -s KILL`;
   const stopFile = `/run/stop-${metadata.name}`;

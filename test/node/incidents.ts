@@ -27,11 +27,12 @@ export interface Incident {
 const PAST_CONFIRMATION = 75;
 
 async function leaseStays(install: Installation, seconds: number): Promise<string> {
-  const read = () =>
-    install.kubectl('get', 'lease/rendergate', ...OWN, '-o=jsonpath={.spec.holderIdentity} {.spec.acquireTime}');
-  const before = await read();
+  const leader = await install.leader();
   await sleep(seconds * 1000);
-  assert.equal(await read(), before, 'the Lease was acquired anew');
+  assert.equal(await install.leader(), leader, 'the Lease has moved');
+  // The Lease does not show that its holder stopped leading and started again.
+  const log = await install.kubectl('logs', leader, ...OWN, '-c=rendergate', `--since=${seconds}s`);
+  assert.deepEqual(log.match(/.*stopped leading.*/g), null);
   return 'the Lease stayed';
 }
 

@@ -82,8 +82,10 @@ export class Installation {
     return items.filter(({ metadata }: V1Pod) => metadata?.deletionTimestamp === undefined);
   }
 
-  leader(): Promise<string> {
-    return this.kubectl('get', 'lease/rendergate', ...OWN, '-o=jsonpath={.spec.holderIdentity}');
+  /** The name of the Pod that holds the Lease. */
+  async leader(): Promise<string> {
+    const identity = await this.kubectl('get', 'lease/rendergate', ...OWN, '-o=jsonpath={.spec.holderIdentity}');
+    return identity.replace(/_.*/, '');
   }
 
   get(host: string, options = ''): Promise<string> {

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CHART, eventually, type Installation, OWN, type Scenario, TENANTS, WAIT } from './installation.js';
-import { containerOf, idOf, isReady, metricOf, namesOf } from './pods.js';
+import { containerOf, idOf, isReady, namesOf } from './pods.js';
 
 const upgrade = (install, ...options) => install.helm('upgrade', 'rendergate', CHART, '--reuse-values', ...options);
 const rollBack = (install) => install.helm('rollback', 'rendergate', ...WAIT);
 
-/** Whether the proxies lack a confirmation of their addresses, as each of them says. */
+/** Whether the proxies send requests to cluster IPs, as each of them says. */
 async function unconfirmed(install: Installation): Promise<boolean[]> {
-  const ask = (pod) => metricOf(install, pod, 'rendergate_proxy_stale');
-  const values = await Promise.all((await install.pods('haproxy')).map(ask));
-  return values.map((value) => value === 1);
+  const ask = ({ status }) => install.shell(`curl -sS -m 5 'http://${status.podIP}:8081/readyz?verbose'`);
+  const notes = await Promise.all((await install.pods('haproxy')).map(ask));
+  return notes.map((note) => note.includes('no leader confirms'));
 }
 
 const setting: Scenario = async (install) => {
