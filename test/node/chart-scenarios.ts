@@ -88,7 +88,11 @@ const spread: Scenario = async (install) => {
     } finally {
       await install.kubectl('uncordon', nodes[1]!);
     }
-    await install.kubectl('rollout', 'restart', 'deployments', ...OWN);
+    for (const name of ['deployment/rendergate', 'deployment/rendergate-haproxy']) {
+      await untilTerminated(install);
+      await install.kubectl('rollout', 'restart', name, ...OWN);
+      await install.kubectl('rollout', 'status', name, ...OWN, '--timeout=3m');
+    }
     await assertNodeCount(install, 2, 'after a rolling update');
   });
   return `all ${requests} requests passed deletions, a drain and a rolling update, and the Pods are apart`;

@@ -73,24 +73,21 @@ async function report(name: string, run: () => Promise<string>): Promise<void> {
   console.log(`${name}: ${result} (${Math.round((performance.now() - started) / 1000)} s)`);
 }
 
-/** The kubelet deletes a Pod's logs with the Pod, so they are copied. */
-async function recordFailure(name: string, error: unknown): Promise<string> {
+async function recordFailure(error: unknown): Promise<string> {
   process.exitCode = 1;
   console.error(error, await install.kubectl('get', 'pods', ...OWN, '-o=wide').catch(String));
-  for (const node of machine.nodes)
-    await install.shell(`cp -r /var/log/pods /var/log/failed-${name}`, node).catch(String);
   return 'FAILED';
 }
 
 try {
   await report('install', installAnew);
   for (const { name, run } of steps) {
-    await report(name, () => run(install).catch((error) => recordFailure(name, error)));
+    await report(name, () => run(install).catch(recordFailure));
     // An installation that does not recover ends the run.
     await install.untilHealthy();
   }
 } catch (error) {
-  await recordFailure('run', error);
+  await recordFailure(error);
 } finally {
   console.log(`\n${comparison.table}`);
   await machine.remove();

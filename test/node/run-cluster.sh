@@ -186,6 +186,12 @@ END
   sync
 }
 
+# The kubelet deletes the logs of a Pod with the Pod. Hard links keep them.
+keep_logs() {
+  cp -rlnT /var/log/pods /var/log/all-pods || true
+  sleep 3
+}
+
 start_kubelet() {
   cat >kubelet.yaml <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
@@ -203,6 +209,7 @@ protectKernelDefaults: true
 volumePluginDir: $PWD/volume-plugins
 END
   daemon kubelet --config kubelet.yaml --kubeconfig "$KUBECONFIG" --node-ip $address
+  daemon keep_logs
   # The zeros keep it from setting the machine's conntrack limits.
   daemon kube-proxy --kubeconfig "$KUBECONFIG" --cluster-cidr $cluster_network --oom-score-adj 0 --conntrack-min 0 \
     --conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0

@@ -14,6 +14,8 @@ function deployment(name: string, replicas: number = 1): object {
     name: 'web',
     image: `${IMAGE}:test`,
     command: ['node', '-e', PROGRAM],
+    // Without a request, it gets almost no CPU while other Pods start.
+    resources: { requests: { cpu: '40m' } },
     startupProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1, failureThreshold: 120 },
     lifecycle: { preStop: { sleep: { seconds: 10 } } },
   };
