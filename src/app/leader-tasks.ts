@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
+import { type Candidate, HEALTHY_CANDIDATE } from '../cluster/leader/candidate.js';
 import { isEarlierProcess, newIdentity } from '../cluster/leader/identity.js';
 import type { Leadership } from '../cluster/leader/leadership.js';
 import type { WebhookCertificate } from '../cluster/certificates/webhook-certificate.js';
@@ -8,6 +9,7 @@ import type { WebhookRegistration } from '../cluster/webhook/webhook-registratio
 import type { RenderConfig } from '../config/render-config.js';
 import { NAME } from '../install/manifest.js';
 import type { HealthCheck } from '../server/contract.js';
+import type { Metrics } from '../server/metrics.js';
 import { checkInstallName } from './check-install-name.js';
 import { UsageError } from '../util/usage-error.js';
 import { ownNamespace } from '../util/own-namespace.js';
@@ -70,6 +72,11 @@ export class LeaderTasks {
     return [{ name: 'leadership', check: () => ({ ok: true, note: leadershipNote(leadership) }) }];
   }
 
+  addMetrics(metrics: Pick<Metrics, 'addCondition'>): void {
+    metrics.addCondition('rendergate_lease_unreachable', () => this.leadership?.problem !== undefined);
+    metrics.addCondition('rendergate_api_slow', () => this.leadership?.isSlow === true);
+  }
+
   /** Calls the listener for the current term and each later one. */
   eachTerm(listener: TermListener): void {
     this.#listeners.push(listener);
@@ -82,10 +89,10 @@ export class LeaderTasks {
     return this.certificate.ready;
   }
 
-  /** Takes part in the election. While `yields` returns true, other replicas go first. */
-  start(yields: () => boolean = () => false): void {
+  /** Takes part in the election. */
+  start(candidate: Candidate = HEALTHY_CANDIDATE): void {
     if (this.leadership === undefined) return this.#begin(this.#closing.signal);
-    this.leadership.yields = yields;
+    this.leadership.candidate = candidate;
     // Before its first render this replica could not publish, and would only keep the Lease from one that can.
     this.leadership.succeeds = (holder) => isEarlierProcess(holder) && this.canReview();
     this.leadership.start((term) => this.#begin(term));

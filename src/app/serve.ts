@@ -43,6 +43,7 @@ import type { ServerFacts } from './pod-facts.js';
 import { quarantineInCluster, type QuarantineStore } from './quarantine-store.js';
 import { readyChecks, type ReadyParts } from './ready-checks.js';
 import { refreshGauges } from './refresh-gauges.js';
+import { ReplicaCandidate } from './replica-candidate.js';
 import { openReplicaEvents } from './replica-events.js';
 import { ReviewReports } from './review-reports.js';
 import type { Runtime } from './runtime.js';
@@ -212,13 +213,14 @@ async function openService(
   }));
   const needsReviews = (): boolean => iterations.current?.config.watchedResources.some(({ review }) => review) ?? true;
   metrics.addCondition('rendergate_webhook_unarmed', () => policies.isUnarmed() && needsReviews());
+  leaderTasks.addMetrics(metrics);
   health.setReady(startChecks(iterations, leaderTasks));
   leaderTasks.eachTerm((term) => leadIn(term, iterations, metrics));
   metrics.setLevels({ isLeader: !leaderTasks.isElected });
   // Start before listening: HTTPS needs a certificate, which needs a leader, which needs a configuration.
   iterations.start();
   // A replica that cannot list the objects must not win the election and keep the others from publishing.
-  void iterations.electable.then(() => leaderTasks.start(() => !iterations.isUsable));
+  void iterations.electable.then(() => leaderTasks.start(new ReplicaCandidate(iterations)));
   const tls = ownTls ?? { ...(await leaderTasks.ready), caFile: undefined };
   const router = new ReviewRouter({
     parse: parseCheckedObject,
