@@ -7,7 +7,7 @@ const STREAM_PORT = 8444;
 /** The remote addresses of the established connections to a port, in the text of /proc/net/tcp. */
 function peersIn(table: string, port: number): string[] {
   const row = new RegExp(` (\\w{8}):${port.toString(16).padStart(4, '0')} 01 `, 'gi');
-  const peers = [...table.matchAll(row)].map(([, hex]) => Buffer.from(hex!, 'hex').reverse().join('.'));
+  const peers = [...table.matchAll(row)].map(([, hex = '']) => Buffer.from(hex, 'hex').reverse().join('.'));
   return [...new Set(peers)].sort();
 }
 
@@ -68,6 +68,7 @@ function untilTerminated(install: Installation): Promise<number> {
 
 const spread: Scenario = async (install) => {
   const { nodes } = install.machine;
+  const [, worker = ''] = nodes;
   const requests = await install.withoutLoss(async () => {
     await untilTerminated(install);
     await assertNodeCount(install, 2, 'at first');
@@ -78,7 +79,7 @@ const spread: Scenario = async (install) => {
     try {
       await install.kubectl(
         'drain',
-        nodes[1]!,
+        worker,
         '--pod-selector=app.kubernetes.io/name=rendergate',
         '--delete-emptydir-data',
         '--grace-period=12',
@@ -86,7 +87,7 @@ const spread: Scenario = async (install) => {
       );
       await assertNodeCount(install, 1, 'after a drain');
     } finally {
-      await install.kubectl('uncordon', nodes[1]!);
+      await install.kubectl('uncordon', worker);
     }
     for (const name of ['deployment/rendergate', 'deployment/rendergate-haproxy']) {
       await untilTerminated(install);

@@ -43,13 +43,12 @@ export class Comparison {
       });
     });
 
-    const { checked } = timeline;
+    const { change, checked } = timeline;
     const result = describe(ours, timeline) + (typeof checked === 'string' ? `; ${checked}` : '');
     this.#rows.push([incident.title, result, describe(theirs, timeline)]);
     assertNoLoss(failuresOf(ours.answers, ours.session));
     if (checked instanceof Error) throw checked;
-    if (incident.change !== undefined)
-      assert.ok(staleSeconds(ours, timeline.change!) <= incident.change.within, result);
+    if (incident.change && change) assert.ok(staleSeconds(ours, change) <= incident.change.within, result);
     return result;
   }
 

@@ -102,8 +102,8 @@ export const silentApi: Fault = async (context) => {
 };
 
 export const proxyWithoutApi: Fault = async (context) => {
-  for (const [proxy] of context.proxies) {
-    await connectionsOf(context.install, proxy!, '6443');
+  for (const [proxy = ''] of context.proxies) {
+    await connectionsOf(context.install, proxy, '6443');
     await addRule(context, `INPUT -s ${proxy} -p tcp --dport 6443 -j DROP`);
     await addRule(context, `OUTPUT -d ${proxy} -p tcp --sport 6443 -j DROP`);
   }

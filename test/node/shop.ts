@@ -31,7 +31,7 @@ export async function openSession(install: Installation, addresses: readonly str
     for (const address of addresses)
       for (const host of HOSTS) assert.match(await get(address, host), new RegExp(`from ${host}-`));
   }, 60_000);
-  const response = await get(addresses[0]!, 'cart');
+  const response = await get(addresses[0] ?? '', 'cart');
   const cookie = /^set-cookie: ([^;\r]+)/im.exec(response)?.[1];
   const pod = /^from (.+)/m.exec(response)?.[1];
   assert.ok(cookie !== undefined && pod !== undefined, `no session in ${response}`);
@@ -49,11 +49,11 @@ export function failuresOf(answers: readonly Answer[], session: Session): Answer
  */
 export async function moveEndpoint(install: Installation): Promise<string> {
   const pods = await install.pods('moving', SHOP);
-  const [next] = namesOf(pods.filter(({ metadata }) => metadata.labels.selected !== 'true'));
+  const [next = ''] = namesOf(pods.filter(({ metadata }) => metadata.labels.selected !== 'true'));
   const others = namesOf(pods).filter((name) => name !== next);
-  await install.kubectl('label', 'pods', '-n', SHOP, next!, 'selected=true');
+  await install.kubectl('label', 'pods', '-n', SHOP, next, 'selected=true');
   await install.kubectl('label', 'pods', '-n', SHOP, ...others, 'selected-');
-  return next!;
+  return next;
 }
 
 /** Replaces a Pod behind each kind of route, but not the Pod of the session. */

@@ -18,7 +18,7 @@ function endToEnd(headers: object): Record<string, string> {
 function forward(request: Http2ServerRequest, response: Http2ServerResponse): void {
   const { method, url: path, headers } = request;
   const upstream = send({ host: HOST, port: 6443, ca: cert, method, path, headers: endToEnd(headers) }, (answer) => {
-    response.writeHead(answer.statusCode!, endToEnd(answer.headers));
+    response.writeHead(answer.statusCode ?? 502, endToEnd(answer.headers));
     // Sends the headers of a watch that has no event yet.
     response.write('');
     pipeline(answer, response, () => undefined);
