@@ -181,4 +181,14 @@ scenario('helm install with only the image set', (step) => {
       ]);
     });
   });
+
+  step('can be installed right after an uninstall', async (cluster) => {
+    const install = ['install', ...RENDERGATE, '--set=image.tag=missing'];
+    await cluster.helm(install);
+    await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
+
+    await cluster.helm(install);
+
+    expect(await cluster.kubectl(['get', 'namespace', 'rendergate-published'])).toContain('Active');
+  });
 });

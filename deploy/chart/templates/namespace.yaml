@@ -1,4 +1,5 @@
 {{- include "rendergate.init" . -}}
+{{- include "rendergate.publishedNamespace" . | include "rendergate.awaitTermination" -}}
 # Holds only the published configuration, so that the HAProxy Pods can read no other Secret.
 apiVersion: v1
 kind: Namespace
