@@ -53,8 +53,7 @@ export class ServerConnection {
 
   /** Rejects when the connection is dropped, so it needs no timeout of its own. */
   async get(path: string): Promise<Buffer> {
-    if (this.#session === undefined) throw new Error('the server is not connected');
-    const request = this.#session.request({ ':path': path });
+    const request = this.#request('GET', path);
     let status: number | undefined;
     request.once('response', (headers) => (status = headers[':status']));
     const chunks = (await request.toArray()) as Buffer[];
@@ -100,7 +99,7 @@ export class ServerConnection {
     const silence = setTimeout(() => session.destroy(new Error(`no answer in ${silenceMs} ms`)), silenceMs);
     const reporting = setInterval(() => this.sendReport(), query.intervalMs);
     try {
-      this.#watch = session.request({ ':method': 'POST', ':path': watchTarget(query) });
+      this.#watch = this.#request('POST', watchTarget(query));
       this.sendReport();
       for await (const lines of linesOf(this.#watch)) {
         silence.refresh();
@@ -117,6 +116,12 @@ export class ServerConnection {
       // The session would wait for the server to close its side.
       socket.destroy();
     }
+  }
+
+  #request(method: 'GET' | 'POST', path: string): ClientHttp2Stream {
+    if (this.#session === undefined) throw new Error('the server is not connected');
+    // A request that is cancelled can emit its error after its reader has left.
+    return this.#session.request({ ':method': method, ':path': path }).on('error', () => undefined);
   }
 
   #read(line: string): void {

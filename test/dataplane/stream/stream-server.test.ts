@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { unpackPart } from '../../../src/dataplane/publish/published-occurrence.js';
 import { parseAccess, rotated, tlsOf } from '../../../src/dataplane/stream/credentials.js';
@@ -143,4 +144,17 @@ it('gives up a silent connection at both ends, and makes a new one', async () =>
   await until(() => sockets.length >= 4);
   isHung = false;
   await until(() => connection.state !== undefined);
+});
+
+it('can be closed at any point of an attempt, with a request under way', async () => {
+  const query = { intervalMs: 5_000, pod: 'proxy-a', healthPort: 8081 };
+  for (const ms of [0, 1, 2, 4, 8, 16, 32]) {
+    const address = { host: '127.0.0.1', port: server.port };
+    const connection = new ServerConnection({ address, tls: FOLLOWER, query, report: () => ({}), onState() {} });
+    if (ms > 0) await sleep(ms);
+    const request = connection.get(`${PART_PATH}unknown`);
+    connection.close();
+    await expect(request).rejects.toThrow();
+  }
+  expect((await follow(FOLLOWER)).failure).toBeUndefined();
 });
