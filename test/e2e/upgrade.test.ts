@@ -12,7 +12,7 @@ import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { checkingThroughout, createApplications, EXEMPT, expectServingAndDenying, unzip } from './setup/upgrades.js';
 import { watchWebhooks } from './setup/webhook-events.js';
 
-/** upgrade-helm.test.ts covers the latest release. */
+/** upgrade-helm.test.ts covers LATEST_RELEASE. */
 const INSTALLS = [
   ...RELEASES.filter((release) => release !== LATEST_RELEASE).map((from) => ({
     title: 'the default install',

@@ -8,7 +8,7 @@ import { PROJECT_ROOT } from '../../support/project.js';
 export const LATEST_RELEASE = 'f4339e16';
 
 /** The releases that upgrades are tested from, one for each version of the stored formats. */
-export const RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', LATEST_RELEASE] as const;
+export const RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', LATEST_RELEASE, '4fff9293'] as const;
 
 /** The built program, in any checkout. */
 export const PROGRAM = 'dist/bin/rendergate.js';
