@@ -20,11 +20,15 @@ interface Started {
 
 /** The time for a verdict to reach the client, before other work competes with it for the CPU. */
 const ANSWER_MS = 5;
+/** The same for a lone change to reach the proxies. Checks that are closer than SERIES_MS need the next HAProxy sooner. */
+const PUBLISH_MS = 100;
+const SERIES_MS = 250;
 
 /** Keeps one HAProxy waiting for the next check. Whatever goes wrong with it, that check starts a process of its own. */
 export class Standby {
   #next: Promise<Started | undefined> | undefined;
   #isClosed = false;
+  #checkedAt = -Infinity;
   readonly #cleanups = new Set<Promise<void>>();
 
   constructor(private readonly options: StandbyOptions) {}
@@ -49,8 +53,11 @@ export class Standby {
 
   /** In the background, starts the next HAProxy and removes the one that the check has taken. */
   afterCheck(taken: WaitingHaproxy | undefined): void {
+    const isInSeries = performance.now() < this.#checkedAt + SERIES_MS;
+    this.#checkedAt = performance.now();
+    const startNext = (): void => void this.#next?.then((next) => next?.haproxy.start());
+    setTimeout(startNext, isInSeries ? ANSWER_MS : PUBLISH_MS).unref();
     const cleanup = sleep(ANSWER_MS).then(async () => {
-      void this.#next?.then((next) => next?.haproxy.start());
       if (taken !== undefined) await this.#discard(taken);
       this.#cleanups.delete(cleanup);
     });

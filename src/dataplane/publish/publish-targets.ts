@@ -9,7 +9,7 @@ export interface PublishTarget {
   isIntact(signal: AbortSignal): Promise<boolean>;
 }
 
-/** Publishes to the directory and then to each target. If one fails, the caller repeats the whole publication. */
+/** Publishes to the directory and to each target at the same time. If one fails, the caller repeats the whole publication. */
 export function withTargets(
   directory: Publisher,
   targets: readonly PublishTarget[],
@@ -24,9 +24,13 @@ export function withTargets(
       return (await directory.current()) !== undefined;
     },
     publish: async (publication, occurrence, signal) => {
-      const published = await directory.publish(publication, occurrence, signal);
+      const sending = targets.map((target) => target.publish(publication, occurrence, signal));
+      const writing = directory.publish(publication, occurrence, signal);
+      // The publication can be read only until this call ends.
+      await Promise.allSettled([...sending, writing]);
+      const published = await writing;
       const changes = (unreported = mergeChanges(unreported, published.changes));
-      for (const target of targets) await target.publish(publication, occurrence, signal);
+      await Promise.all(sending);
       unreported = [];
       return { ...published, changes };
     },
