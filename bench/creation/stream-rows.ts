@@ -9,8 +9,8 @@ import { runClient } from './chart-rows.js';
 /** The last release whose proxies got everything from Secrets. */
 const BASELINE = '4fff9293';
 const SIZE = 1_000;
-/** Long enough for several of the writes that are put off. */
-const CHANGES = 180;
+/** As many seconds as a write can be put off. */
+const CHANGES = 300;
 
 interface Measured {
   readonly times: readonly number[];

@@ -28,7 +28,7 @@ export interface DurableCopyOptions {
 }
 
 /** Changed Pods wait this long for each part that they touch. So the bytes per second do not grow with the cluster. */
-const DELAY_PER_PART_MS = 30_000;
+const DELAY_PER_PART_MS = 60_000;
 
 /** Keeps the published Secrets at the newest publication, without making the stream wait for the API server. */
 export class DurableCopy {

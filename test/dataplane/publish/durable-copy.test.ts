@@ -30,12 +30,12 @@ async function publish(...digests) {
   await jest.advanceTimersByTimeAsync(1_000);
 }
 
-it('writes changed Pods at one part in 30 seconds', async () => {
-  for (let second = 1; second <= 30; second++) await publish(`a${second}`, 'b0');
-  for (let second = 31; second <= 100; second++) await publish(`a${second}`, `b${second}`);
-  expect(world.written).toEqual(['a30,b0', 'a90,b90']);
+it('writes changed Pods at one part a minute', async () => {
+  for (let second = 1; second <= 60; second++) await publish(`a${second}`, 'b0');
+  for (let second = 61; second <= 200; second++) await publish(`a${second}`, `b${second}`);
+  expect(world.written).toEqual(['a60,b0', 'a180,b180']);
   await jest.advanceTimersByTimeAsync(600_000);
-  expect(world.written.slice(2)).toEqual(['a100,b100']);
+  expect(world.written.slice(2)).toEqual(['a200,b200']);
 });
 
 it('writes any other change at once', async () => {
