@@ -17,7 +17,7 @@ tests:
       warnings: []
       outputs:
         haproxy.cfg:
-          matches: backend shop_web_\S+_canary-.*\n.*\n.*\n  server 192\.0\.2\.20:8080
+          matches: backend shop_web_\S+_canary-.*\n.*\n.*\n+  server 192\.0\.2\.20:8080
 
   - name: canary-by-cookie reads the cookie
     change:

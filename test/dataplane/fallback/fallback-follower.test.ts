@@ -11,7 +11,12 @@ beforeEach(async () => {
   jest.useFakeTimers();
   start = jest.spyOn(Reflector.prototype, 'start').mockImplementation(() => {});
   isMarked = false;
-  follower = new FallbackFollower({ namespace: 'edge', secret: 'published', log: pino({ level: 'silent' }) });
+  follower = new FallbackFollower({
+    client: { watchMs: 30_000 },
+    namespace: 'edge',
+    secret: 'published',
+    log: pino({ level: 'silent' }),
+  });
   follower.startAfter(new Promise((resolve) => (haproxyStarted = resolve)), { exists: () => isMarked });
   await jest.advanceTimersByTimeAsync(60_000);
 });
