@@ -40,7 +40,8 @@ export async function openClusterPublishing(
     publication: () => publisher.announcement,
     part: (digest) => publisher.part(digest),
     endpoints: () => iteration()?.liveEndpoints,
-    onFollowers,
+    onReport: () => changed.notify(),
+    onLeft: onFollowers,
     log,
   });
   const watchFollowers = ({ namespace = own, name: service }: NamespacedName): Followers => {

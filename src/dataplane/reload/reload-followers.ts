@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { AdaptiveTimeout } from '../../util/adaptive-timeout.js';
 import { Backoff } from '../../util/backoff.js';
@@ -25,6 +26,8 @@ const TIMEOUT_MS = 30_000;
 const LATE_MS = 5_000;
 /** For followers without the stream. Most have reloaded by the third poll. Slower ones are polled less often. */
 const POLLING = { firstMs: 100, maxMs: 1_000 };
+/** Collects reports, or each of hundreds of followers would cause a pass over all of them. */
+const BATCH_MS = 25;
 
 /**
  * HAProxies in other Pods reload themselves after each publication (`rendergate follow`). So a reload here only waits
@@ -78,7 +81,7 @@ export class FollowersReloader implements Reloader {
         return others.length === 0 ? this.#succeed(states, now - began) : this.#fail(others);
       }
       await changed.wait(backoff.next(), signal);
-      signal.throwIfAborted();
+      await delay(BATCH_MS, undefined, { signal });
     }
   }
 

@@ -16,8 +16,9 @@ export interface StreamServerOptions {
   readonly part: (digest: string) => Buffer | undefined;
   /** Undefined unless the watch of EndpointSlices is live. */
   readonly endpoints: () => Pick<EndpointIndex, 'version' | 'packed'> | undefined;
-  /** A follower has connected, has left or reports something new. */
-  readonly onFollowers: () => void;
+  /** A follower has connected or reports something new. */
+  readonly onReport: () => void;
+  readonly onLeft: () => void;
   readonly log: Pick<Logger, 'debug' | 'warn'>;
 }
 
@@ -31,6 +32,8 @@ export class StreamServer {
   readonly #handshakes = new HandshakeLimit();
   readonly #sockets = new Set<Socket>();
   readonly #watches = new Set<FollowerWatch>();
+  /** The newest watch of each follower, by its Pod's name and by its address with the health port. */
+  readonly #byFollower = new Map<string | undefined, FollowerWatch>();
   #secure: { readonly tls: StreamTls; readonly server: Http2SecureServer } | undefined;
 
   constructor(private readonly options: StreamServerOptions) {}
@@ -75,9 +78,7 @@ export class StreamServer {
 
   /** Undefined unless that follower is connected. */
   reportOf({ name, address, port }: FollowerIdentity): FollowerReport | undefined {
-    const isOwn = (watch: FollowerWatch): boolean =>
-      watch.query.pod === name || (watch.address === address && watch.query.healthPort === port);
-    return [...this.#watches].findLast(isOwn)?.report;
+    return (this.#byFollower.get(name) ?? this.#byFollower.get(`${address} ${port}`))?.report;
   }
 
   close(): void {
@@ -111,17 +112,20 @@ export class StreamServer {
   }
 
   async #watch(stream: ServerHttp2Stream, query: URLSearchParams): Promise<void> {
-    const { publication, endpoints, onFollowers } = this.options;
+    const { publication, endpoints, onReport, onLeft } = this.options;
     const state = (): ServerState => ({ publication: publication(), endpointsVersion: endpoints()?.version() });
     const watch = new FollowerWatch(stream, watchQuerySchema.parse(Object.fromEntries(query)), state);
     // From here on, the watch closes the connection if it falls silent.
     if (stream.session !== undefined) this.#handshakes.authenticated(stream.session.socket);
+    const keys = [watch.query.pod, `${watch.address} ${watch.query.healthPort}`];
+    for (const key of keys) this.#byFollower.set(key, watch);
     this.#watches.add(watch);
     try {
-      await watch.run(onFollowers);
+      await watch.run(onReport);
     } finally {
       this.#watches.delete(watch);
-      onFollowers();
+      for (const key of keys) if (this.#byFollower.get(key) === watch) this.#byFollower.delete(key);
+      onLeft();
     }
   }
 }

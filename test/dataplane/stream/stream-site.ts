@@ -34,7 +34,8 @@ export class TestServer {
     publication: () => this.publisher.announcement,
     part: (digest) => this.publisher.part(digest),
     endpoints: () => (this.isLive ? this.endpoints : undefined),
-    onFollowers() {},
+    onReport() {},
+    onLeft() {},
     log,
   });
   publisher = new ClusterPublisher({
