@@ -129,7 +129,7 @@ export async function follow(options: FollowOptions): Promise<void> {
         { name: 'configuration', check },
         { name: 'leader', check: () => leaderNote(subscription.secondsSinceLeader) },
       ],
-      occurrence: report,
+      occurrence: () => ({ ...report(), position: follower.running?.position }),
       facts: (): FollowerFacts => ({
         version: packageVersion(),
         problem: problem(),

@@ -7,6 +7,7 @@ import type { ApiClient } from '../../cluster/client/api-client.js';
 import { type EndpointSlice, endpointSlices, originOf } from '../../cluster/client/endpoint-slices.js';
 import { inPool } from '../../util/pool.js';
 import { messageOf } from '../../util/system-error.js';
+import { type Position, positionSchema } from '../publish/published-occurrence.js';
 
 /** What `rendergate follow` says on the stream and at `/occurrence`. That is plain HTTP, so it must contain no secrets. */
 export interface FollowerReport {
@@ -16,6 +17,8 @@ export interface FollowerReport {
   readonly digest?: string | undefined;
   /** Replaces `digest` while a newer occurrence is being applied. */
   readonly previous?: string | undefined;
+  /** Of the last one that was written. Only at `/occurrence`. */
+  readonly position?: Position | undefined;
   /** A reload for that newer occurrence is scheduled or under way. */
   readonly reloading?: boolean | undefined;
   /** Why HAProxy does not run it, if so. */
@@ -79,6 +82,7 @@ const MAX_BODY_BYTES = 8 * 1024;
 const reportSchema = z.object({
   digest: z.string().optional(),
   previous: z.string().optional(),
+  position: positionSchema.optional(),
   reloading: z.boolean().optional(),
   problem: z.string().optional(),
   version: z.string().optional(),

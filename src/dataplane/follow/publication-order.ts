@@ -1,4 +1,4 @@
-import type { OccurrenceIndex } from '../publish/published-occurrence.js';
+import { comparePositions, type OccurrenceIndex } from '../publish/published-occurrence.js';
 
 /**
  * Keeps a proxy from moving backwards. It hears of publications from the Secrets, which can be behind, and from several
@@ -27,9 +27,9 @@ export class PublicationOrder {
   /** The newest that may follow the held one. Of equal ones, the first. */
   choose(offers: readonly OccurrenceIndex[]): OccurrenceIndex | undefined {
     const held = this.#held;
-    const [newest] = offers.toSorted((a, b) => compare(b, a));
+    const [newest] = offers.toSorted((a, b) => comparePositions(b.position, a.position));
     if (newest === undefined || held === undefined) return newest;
-    return compare(newest, held) >= 0 || this.#hasTakenOver(newest) ? newest : undefined;
+    return comparePositions(newest.position, held.position) >= 0 || this.#hasTakenOver(newest) ? newest : undefined;
   }
 
   /**
@@ -45,8 +45,4 @@ export class PublicationOrder {
 
 function termOf({ position }: OccurrenceIndex): number {
   return position?.term ?? 0;
-}
-
-function compare(a: OccurrenceIndex, b: OccurrenceIndex): number {
-  return termOf(a) - termOf(b) || (a.position?.sequence ?? 0) - (b.position?.sequence ?? 0);
 }

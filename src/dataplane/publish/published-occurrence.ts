@@ -19,7 +19,15 @@ export interface OccurrenceIndex {
    */
   readonly aligned: boolean;
   /** Orders publications: by the leader's term, and then within it. Releases up to 0.4 neither write nor read it. */
-  readonly position?: { readonly term: number; readonly sequence: number };
+  readonly position?: Position;
+}
+
+export const positionSchema = z.object({ term: z.number(), sequence: z.number() });
+export type Position = z.infer<typeof positionSchema>;
+
+/** Positive if `a` is later. No position comes before all others. */
+export function comparePositions(a: Position | undefined, b: Position | undefined): number {
+  return (a?.term ?? 0) - (b?.term ?? 0) || (a?.sequence ?? 0) - (b?.sequence ?? 0);
 }
 
 /** A Secret holds at most 1 MiB, so even an incompressible part fits. */
@@ -35,7 +43,7 @@ const indexSchema = z.object({
     .min(1)
     .max(MAX_PARTS),
   aligned: z.boolean().default(false),
-  position: z.object({ term: z.number(), sequence: z.number() }).optional(),
+  position: positionSchema.optional(),
 });
 
 export function alignedIndex(occurrence: string, parts: readonly string[]): OccurrenceIndex {

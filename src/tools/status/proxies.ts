@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FollowerFacts } from '../../app/pod-facts.js';
 import { type FollowerReport, parseFollowerReport } from '../../dataplane/follow/followers.js';
+import { comparePositions, type Position } from '../../dataplane/publish/published-occurrence.js';
 import { HAPROXY_NAME } from '../../install/manifest.js';
 import type { Install } from '../live/install.js';
 import { askPod, gaugesOf, healthOf, listPods, notReady, type Pod, portStateOf } from './pods.js';
@@ -81,9 +82,17 @@ async function awaitCurrent(
     const ask = async (pod: Pod): Promise<unknown> =>
       reports.set(pod, parseFollowerReport((await askPod(install, pod, '/occurrence')) ?? ''));
     await Promise.all(behind.map(ask));
+    const newest = index?.position && newestAfter(index.position, [...reports.values()]);
+    if (newest?.digest !== undefined) digests.add(newest.digest);
     behind = behind.filter((pod) => runsOneOf(reports.get(pod), digests) === false);
   }
   return { reports, digests };
+}
+
+/** Without a leader only the Secrets can be read, and the stream may have brought the proxies further. */
+function newestAfter(stored: Position, reports: readonly (FollowerReport | undefined)[]): FollowerReport | undefined {
+  const ahead = reports.filter((report) => comparePositions(report?.position, stored) > 0);
+  return ahead.sort((a, b) => comparePositions(b?.position, a?.position))[0];
 }
 
 /** Undefined if that is unknown. */

@@ -1,5 +1,6 @@
 import type { ConfigRevision } from '../../app/iterations/config-revision.js';
 import type { ServerFacts } from '../../app/pod-facts.js';
+import type { OccurrenceIndex } from '../../dataplane/publish/published-occurrence.js';
 import { NAME } from '../../install/manifest.js';
 import { groupBy } from '../../util/group-by.js';
 import type { Install } from '../live/install.js';
@@ -76,7 +77,10 @@ export async function serverFindings(
 }
 
 /** The leader knows it. Otherwise it is in a Secret, which few users may read. */
-export async function publicationOf(install: Install, leader: Pod | undefined): Promise<ServerFacts['published']> {
+export async function publicationOf(
+  install: Install,
+  leader: Pod | undefined,
+): Promise<Pick<OccurrenceIndex, 'occurrence' | 'digest' | 'position'> | undefined> {
   const health = leader && (await healthOf<ServerFacts>(install, leader));
   return health?.facts?.published ?? install.publishedIndex();
 }

@@ -74,7 +74,7 @@ export class FakeInstall {
     const files = await engine.host.request('acceptedFiles', null).finally(() => engine.close());
     const { index, parts } = await cutOccurrence(files, 'occurrence-1');
     this.digest = index.digest;
-    this.answers.set(PUBLISHED, secretWith('index.json', indexText(index)));
+    this.answers.set(PUBLISHED, secretWith('index.json', indexText({ ...index, position: { term: 1, sequence: 1 } })));
     for (const [digest, part] of parts)
       this.answers.set(`${PUBLISHED}-${digest}`, secretWith('part', await packPart(part)));
     this.answers.set('/api/v1/namespaces/edge/secrets/rendergate-quarantine', recordOf(this.#quarantine));

@@ -92,6 +92,11 @@ it('names a proxy that stays behind the published output', async () => {
   });
 });
 
+it('does not blame a proxy that the stream has brought further than the Secrets', async () => {
+  says('proxy', 'occurrence', JSON.stringify({ digest: 'newer', position: { term: 1, sequence: 2 } }));
+  expect(await report()).toMatchObject({ proxies: [{ state: 'current' }], problems: [] });
+});
+
 it('names an object whose change stays unpublished, and not one that has just changed', async () => {
   const added = (name, time) => ingress('shop', name, spec, {}, { managedFields: [{ time: time.toISOString() }] });
   install.objects = [...install.objects, added('stuck', new Date(Date.now() - 60_000)), added('new', new Date())];
