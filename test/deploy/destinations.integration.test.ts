@@ -113,7 +113,7 @@ describe('the setting destinations', () => {
   const grant = referenceGrant('pay', 'shop', { group: '', kind: 'Service', namespace: 'shop' }, { kind: 'Service' });
   const configOf = async (cluster) => (await cluster.files()).get('haproxy.cfg');
   const served = async (cluster) =>
-    [...(await configOf(cluster)).matchAll(/^backend shop_(\w+)_out_80 .*(?:\n .*)*?\n {2}server /gm)].map(
+    [...(await configOf(cluster)).matchAll(/^backend shop_(\w+)_out_80 .*(?:\n .*)*?\n+ {2}server /gm)].map(
       ([, name]) => name,
     );
   let [open, strict] = [];

@@ -68,7 +68,7 @@ const objects = [
   ...service('shop', 'empty'),
 ];
 const site = await openGatewaySite(objects, {}, {}, (config) =>
-  config.replace(/^backend \S+_single_.*\n\s*#.*\n\s*server .*/m, '$& maxconn 1'),
+  config.replace(/^backend \S+_single_.*\n(?:\s*#.*\n)+\s*server .*/m, '$& maxconn 1'),
 );
 
 /** The status, and how many requests the server got. */
