@@ -268,28 +268,33 @@ scenario('operating an install', (step) => {
     );
   });
 
-  step('names a quarantined object, a missing Service, a stale proxy and a refused configuration', async (cluster) => {
-    // The webhook does not review kube-system.
-    await cluster.kubectl(['create', 'service', 'clusterip', 'web', '--tcp=80', '-n', 'kube-system']);
-    await cluster.apply(site('kube-system', 'unreviewed', BAD_ANNOTATION));
-    await cluster.kubectl(['delete', 'rolebinding', 'rendergate-haproxy', '-n', 'rendergate-published']);
-    await cluster.apply(site('default', 'lost'));
-    await cluster.kubectl(['delete', 'validatingwebhookconfiguration', '-l', 'app.kubernetes.io/name=rendergate']);
-    const { data } = await cluster.get<V1ConfigMap>('configmap', 'rendergate-config', ...OWN);
-    const refused = { 'rendergate.yaml': data['rendergate.yaml'].replace('*:9080', '*:no-port') };
-    await cluster.kubectl(['patch', 'configmap/rendergate-config', ...OWN, '-p', JSON.stringify({ data: refused })]);
+  step(
+    'names a quarantined object, a missing Service, a proxy without permission and a refused configuration',
+    async (cluster) => {
+      // The webhook does not review kube-system.
+      await cluster.kubectl(['create', 'service', 'clusterip', 'web', '--tcp=80', '-n', 'kube-system']);
+      await cluster.apply(site('kube-system', 'unreviewed', BAD_ANNOTATION));
+      await cluster.kubectl(['delete', 'rolebinding', 'rendergate-haproxy', '-n', 'rendergate-published']);
+      await cluster.apply(site('default', 'lost'));
+      await cluster.kubectl(['delete', 'validatingwebhookconfiguration', '-l', 'app.kubernetes.io/name=rendergate']);
+      const { data } = await cluster.get<V1ConfigMap>('configmap', 'rendergate-config', ...OWN);
+      const refused = { 'rendergate.yaml': data['rendergate.yaml'].replace('*:9080', '*:no-port') };
+      await cluster.kubectl(['patch', 'configmap/rendergate-config', ...OWN, '-p', JSON.stringify({ data: refused })]);
 
-    await cluster.eventually(async () => {
-      const { code, output } = await rendergate(cluster, 'status', '--install-namespace', 'rendergate');
-      expect(output).toMatch(
-        /Ingress kube-system\/unreviewed: quarantined\n.*timeout server.*\n +fix: +correct the object/,
-      );
-      expect(output).toMatch(/Ingress default\/lost: failing\n.*Service default\/web is missing\n +fix: +create it/);
-      expect(output).toMatch(/Pod rendergate-haproxy-\S+: stale\n.*forbidden.*\n +fix: +apply the install again/);
-      expect(output).toMatch(/Pod rendergate-\S+: configuration refused\n.*no-port.*\n +fix: +correct the setting/);
-      expect(code).toBe(1);
-    });
-    const waited = await rendergate(cluster, 'wait', '--install-namespace', 'rendergate');
-    expect(waited).toEqual({ code: 1, output: expect.stringContaining('configuration refused') });
-  });
+      await cluster.eventually(async () => {
+        const { code, output } = await rendergate(cluster, 'status', '--install-namespace', 'rendergate');
+        expect(output).toMatch(
+          /Ingress kube-system\/unreviewed: quarantined\n.*timeout server.*\n +fix: +correct the object/,
+        );
+        expect(output).toMatch(/Ingress default\/lost: failing\n.*Service default\/web is missing\n +fix: +create it/);
+        expect(output).toMatch(
+          /Pod rendergate-haproxy-\S+: missing permission\n.*forbidden.*\n +fix: +apply the install again/,
+        );
+        expect(output).toMatch(/Pod rendergate-\S+: configuration refused\n.*no-port.*\n +fix: +correct the setting/);
+        expect(code).toBe(1);
+      });
+      const waited = await rendergate(cluster, 'wait', '--install-namespace', 'rendergate');
+      expect(waited).toEqual({ code: 1, output: expect.stringContaining('configuration refused') });
+    },
+  );
 });

@@ -18,6 +18,9 @@ interface Inspected {
 const POLLS = 6;
 const POLL_MS = 1_000;
 
+const FORBIDDEN =
+  'it is forbidden to read the published Secrets; the leader still updates it, but no new proxy can start';
+
 export async function proxyFindings(install: Install, leader?: Pod): Promise<Findings<ProxyStatus>> {
   const pods = await listPods(install, 'haproxy');
   if (pods?.length === 0) {
@@ -123,11 +126,10 @@ async function inspect(
     facts?.isForbidden === true
       ? "apply the install again to restore the proxies' RBAC rules"
       : `remove the cause, and the proxy catches up; see kubectl -n ${install.namespace} logs ${name} -c follow`;
-  return {
-    proxy,
-    warnings,
-    problem: cause === undefined ? undefined : { subject: `Pod ${name}`, type: 'stale', cause, fix },
-  };
+  const subject = `Pod ${name}`;
+  if (cause !== undefined) return { proxy, warnings, problem: { subject, type: 'stale', cause, fix } };
+  const forbidden = { subject, type: 'missing permission', cause: FORBIDDEN, fix };
+  return { proxy, warnings, problem: facts?.isForbidden === true ? forbidden : undefined };
 }
 
 function linkWarning({ namespace }: Install, { name }: Pod, cause: string): Problem {
