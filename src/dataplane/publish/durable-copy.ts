@@ -27,7 +27,7 @@ export interface DurableCopyOptions {
   readonly log: Pick<Logger, 'info' | 'error'>;
 }
 
-/** Changed Pods wait this long for each part that they touch. So the bytes per second do not grow with the cluster. */
+/** Changed Pods wait this long for each part that they touch, so a larger write is made less often. */
 const DELAY_PER_PART_MS = 60_000;
 
 /** Keeps the published Secrets at the newest publication, without making the stream wait for the API server. */

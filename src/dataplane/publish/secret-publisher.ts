@@ -60,15 +60,6 @@ export class SecretPublisher {
     this.#client = honorRetryAfter(options.client);
   }
 
-  get index(): OccurrenceIndex | undefined {
-    return this.#index;
-  }
-
-  /** The digest of the last published occurrence. */
-  get digest(): string | undefined {
-    return this.#index?.digest;
-  }
-
   /** Rejects if the index was not written, also because the signal aborted. Followers then keep their configuration. */
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<{ readonly path: string }> {
     return this.#enqueue(async () => {
