@@ -41,9 +41,6 @@ interface ReloadReason {
 const START: ReloadReason = { cause: 'start', reason: 'this is the first configuration since rendergate started' };
 const NO_RUNTIME: ReloadReason = { cause: 'runtime-updates-off', reason: 'every change needs a reload' };
 
-/** How long a change that needs a reload waits for the rest of its burst, which would otherwise wait for a second reload. */
-const BATCH_MS = 250;
-
 /**
  * Brings a local HAProxy to each published release: through the Runtime API at once, and with a rate-limited reload for
  * what remains. Writes pause only until HAProxy has entered a known release. While it loads that one, the serving worker
@@ -72,7 +69,7 @@ export class ProxyUpdater implements Reloader {
   }
 
   get batchesReloads(): boolean {
-    return this.options.intervalMs >= BATCH_MS;
+    return this.options.intervalMs > 0;
   }
 
   get running(): string | undefined {
@@ -94,8 +91,6 @@ export class ProxyUpdater implements Reloader {
       const changes = missedChanges ? undefined : written.changes;
       this.#loadingRelease?.published(changes);
       this.#remaining = await this.#update(resumed ?? changes, signal);
-      if (this.batchesReloads && this.#pending === undefined && this.#remaining !== undefined)
-        this.#nextReloadAt = Math.max(this.#nextReloadAt, performance.now() + BATCH_MS);
       this.#setPending(this.#isLoaded ? this.#remaining : this.#pending);
       this.#updated.notify();
       return written;

@@ -48,7 +48,7 @@ export interface Reloader {
   publish?<T extends WrittenRelease>(occurrence: string, write: () => Promise<T>, signal: AbortSignal): Promise<T>;
   /** Whether the next publication should go ahead without waiting for `reload`. */
   readonly isAsynchronous?: boolean;
-  /** Whether publications that quickly follow each other cause at most one reload. */
+  /** Whether the publications that quickly follow a reload share the next one. */
   readonly batchesReloads?: boolean;
   /** The newest occurrence passed to `publish` that is known to have taken full effect. */
   readonly running?: string | undefined;

@@ -114,13 +114,16 @@ backend app
     expect((await master.state()).reloads).toBe(1);
   });
 
-  it('is reloaded once for two publications of a burst', async () => {
-    await start({ reloadInterval: 0.25 });
-    await setTimeout(300);
+  it('is reloaded at once after a quiet period, and once more for the rest of the burst', async () => {
+    await start({ reloadInterval: 2 });
+    await setTimeout(2_100);
     await publish('first', 1);
-    await publish('second', 1);
-    await confirmed('second1');
-    expect([await answer(), (await master.state()).reloads]).toEqual([`second ${ports[1]}`, 2]);
+    await confirmed('first1');
+    expect(lines).not.toContainEqual(expect.objectContaining({ msg: 'reload scheduled' }));
+
+    for (const word of ['second', 'third', 'fourth']) await publish(word, 1);
+    await confirmed('fourth1');
+    expect([await answer(), (await master.state()).reloads]).toEqual([`fourth ${ports[1]}`, 3]);
   });
 
   it('is reloaded for other changes, and after a restart without any change', async () => {
