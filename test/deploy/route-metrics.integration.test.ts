@@ -4,7 +4,6 @@ import { expect, it, jest } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { unsafeLines } from '../../src/check/check-guard.js';
 import { RouteMetrics } from '../../src/dataplane/route-metrics/route-metrics.js';
-import { WorkerConnection } from '../../src/dataplane/route-metrics/worker-connection.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
@@ -153,16 +152,16 @@ it('counts from zero when a backend is deleted and created again between two scr
   await requests(2, 'again');
   await expectTotal('requests_total', { object_name: 'again' }, 2);
 
-  const { mock } = jest.spyOn(WorkerConnection.prototype, 'hasBackend');
-  const isDeleted = async (): Promise<boolean> =>
-    (await Promise.all(mock.results.map(({ value }) => value))).includes(false);
-  // Before 3.4, HAProxy reloads instead.
-  if (await site.publish(absent)) await site.deploy(absent);
-  else await until(isDeleted, 30_000, 'a poll after the deletion');
+  // No poll sees the backend absent, or back with fewer requests than before.
+  const polls = jest.spyOn(RouteMetrics.prototype, 'poll').mockImplementation(() => undefined);
+  await site.deploy(absent);
+  await expectTotal('requests_total', { object_name: 'again' }, 0);
+  await until(async () => !(await site.ask('@1 show backend')).includes('again'), 30_000, 'the deletion');
   await site.deploy(present);
   await requests(3, 'again');
+  polls.mockRestore();
 
-  await until(async () => (await total('requests_total', { object_name: 'again' })) >= 3, 20_000);
+  await expectTotal('requests_total', { object_name: 'again' }, 3);
 });
 
 it('samples the given share, also with the JSON log', async () => {

@@ -67,7 +67,9 @@ export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadO
   };
   const onWarning = (problem: string): void => log.warn({ problem }, 'reloading without saved state');
   const reloader = createReloader({ target, log, onRunning, onCut, onWarning });
-  const runtime = 'socket' in target && flags.runtimeUpdates !== false ? new RuntimeUpdater(target, log) : undefined;
+  const onBackendDeleted = (workerPid: number, name: string): void => routeMetrics?.forgetBackend(workerPid, name);
+  const usesRuntimeApi = 'socket' in target && flags.runtimeUpdates !== false;
+  const runtime = usesRuntimeApi ? new RuntimeUpdater(target, log, { onBackendDeleted }) : undefined;
   // Without the Runtime API, an interval would delay endpoint changes too.
   const intervalMs = 1000 * (flags.reloadInterval ?? (runtime === undefined ? 0 : RELOAD_INTERVAL_SECONDS));
   return new ProxyUpdater({

@@ -7,8 +7,6 @@ const RENAMED_MS = 10 * 60_000;
 
 export interface NamesChange {
   readonly routes: ReadonlySet<string>;
-  /** The backends that the file no longer lists. */
-  readonly removed: readonly string[];
   /** A route that still exists has lost a backend. */
   readonly hasRenamed: boolean;
 }
@@ -36,11 +34,6 @@ export class BackendNames {
     return this.#paths.get(`${backend.replace(CANARY_BACKEND, '')} ${site}`) ?? [];
   }
 
-  isListed(backend: string): boolean {
-    const entry = this.#backends.get(backend);
-    return entry !== undefined && entry.expires === undefined;
-  }
-
   /** Undefined if the file is unchanged or cannot be read. */
   async refresh(): Promise<NamesChange | undefined> {
     const text = await this.#readChanged().catch(() => undefined);
@@ -50,14 +43,13 @@ export class BackendNames {
     const [before, now] = [this.#backends, performance.now()];
     this.#backends = new Map([...lines].map(([, backend = '', route = '']) => [backend, { route }]));
     const routes = new Set([...this.#backends.values()].map(({ route }) => route));
-    const removed = [...before].flatMap(([name, { expires }]) => (this.#backends.has(name) || expires ? [] : name));
     let hasRenamed = false;
     for (const [backend, { route, expires }] of before) {
       if (this.#backends.has(backend) || !routes.has(route) || (expires ?? now) < now) continue;
       this.#backends.set(backend, { route, expires: expires ?? now + RENAMED_MS });
       hasRenamed ||= expires === undefined;
     }
-    return { routes, removed, hasRenamed };
+    return { routes, hasRenamed };
   }
 
   async #readChanged(): Promise<string | undefined> {

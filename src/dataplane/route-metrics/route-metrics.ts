@@ -17,8 +17,8 @@ interface Worker {
   readonly connection: WorkerConnection;
   info: WorkerInfo;
   counted: Map<string, BackendCounters>;
-  /** Backends that have left the output, and that the worker may delete at any time. */
-  readonly removed: Set<string>;
+  /** Backends that were deleted since the last reading began. Its answer can still have their counters. */
+  readonly deleted: Set<string>;
 }
 
 /**
@@ -56,6 +56,14 @@ export class RouteMetrics {
     void this.#run(false);
   }
 
+  /** A backend that is created again counts from zero, often under its old id, so its counters do not show that it is new. */
+  forgetBackend(workerPid: number, name: string): void {
+    for (const worker of this.#workers.values()) {
+      if (worker.info.pid === workerPid) worker.deleted.add(name);
+    }
+    if (this.#lost?.info.pid === workerPid) this.#lost.counted.delete(name);
+  }
+
   close(): void {
     this.#isClosed = true;
     this.poll();
@@ -88,7 +96,6 @@ export class RouteMetrics {
     const unnamed = this.#unnamed.splice(0);
     const change = await this.#names.refresh();
     if (change !== undefined) this.#series.retain(change.routes);
-    for (const { removed } of this.#workers.values()) for (const name of change?.removed ?? []) removed.add(name);
     for (const [backend, seconds] of unnamed) this.#observe(backend, seconds);
     return change?.hasRenamed ?? false;
   }
@@ -99,7 +106,7 @@ export class RouteMetrics {
       const connection = await WorkerConnection.open(this.target.socket + SUFFIXES.statsSocket);
       const info = await connection.info();
       if (this.#workers.has(info.identity)) return void connection.close();
-      const worker: Worker = { connection, info, counted: new Map(), removed: new Set() };
+      const worker: Worker = { connection, info, counted: new Map(), deleted: new Set() };
       if (this.#lost?.info.identity === info.identity) worker.counted = this.#lost.counted;
       // An earlier process has exported the requests of an older worker. Prometheus would count them twice.
       else if (info.uptimeMs > performance.now() - this.#createdAt) worker.counted = await connection.counters();
@@ -116,30 +123,20 @@ export class RouteMetrics {
     try {
       const { isStopping, connections } = (worker.info = await connection.info());
       const hasEnded = isStopping && connections === 0;
-      const hasReturned = !isStopping && (await this.#forgetDeleted(worker));
-      if (needsCounts || hasReturned || hasEnded || isStopping !== before.isStopping)
-        this.#count(worker, await connection.counters());
+      this.#forgetDeleted(worker);
+      if (needsCounts || hasEnded || isStopping !== before.isStopping) this.#count(worker, await connection.counters());
       if (!hasEnded) return;
     } catch {
+      this.#forgetDeleted(worker);
       this.#lost = worker;
     }
     connection.close();
     this.#workers.delete(before.identity);
   }
 
-  /**
-   * A backend that is created again counts from zero, often under its old id. Returns true if one is back whose deletion
-   * was not seen. Its counters have to be read at once, while they are lower than the old ones.
-   */
-  async #forgetDeleted({ connection, counted, removed }: Worker): Promise<boolean> {
-    let hasReturned = false;
-    for (const name of removed) {
-      if (this.#names.isListed(name)) hasReturned = true;
-      else if (await connection.hasBackend(name)) continue;
-      else counted.delete(name);
-      removed.delete(name);
-    }
-    return hasReturned;
+  #forgetDeleted({ counted, deleted }: Worker): void {
+    for (const name of deleted) counted.delete(name);
+    deleted.clear();
   }
 
   #count(worker: Worker, backends: Map<string, BackendCounters>): void {

@@ -6,6 +6,7 @@ export const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx', 'other'] as co
 export interface WorkerInfo {
   /** Differs between two workers, also if a restarted container reuses the process id. */
   readonly identity: string;
+  readonly pid: number;
   readonly uptimeMs: number;
   /** A reload has replaced the worker, or HAProxy is shutting down. */
   readonly isStopping: boolean;
@@ -51,6 +52,7 @@ export class WorkerConnection {
     const field = (name: string): number => Number(new RegExp(`^${name}: (\\S+)`, 'm').exec(answer)?.[1]);
     return {
       identity: `${field('Pid')} ${field('Start_time_sec')}`,
+      pid: field('Pid'),
       uptimeMs: 1000 * field('Uptime_sec'),
       isStopping: field('Stopping') === 1,
       connections: field('CurrConns'),
@@ -68,10 +70,6 @@ export class WorkerConnection {
       if (responses.some((count) => count > 0)) backends.set(columns[0] ?? '', { id: columns[id] ?? '', responses });
     }
     return backends;
-  }
-
-  async hasBackend(name: string): Promise<boolean> {
-    return !(await this.#ask(`show stat ${name} 2 -1`)).includes('No such proxy');
   }
 
   close(): void {

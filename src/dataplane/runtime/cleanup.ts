@@ -6,6 +6,7 @@ import type { WorkerClient } from './worker-client.js';
 
 export interface Session {
   readonly worker: WorkerClient;
+  readonly onBackendDeleted: (name: string) => void;
   state: LiveState;
 }
 
@@ -51,6 +52,7 @@ export async function deleteBackend(session: Session, title: string, signal: Abo
     await worker.run({ verb: 'disable server', subject: `${name}/${server}` }, signal);
   await deleteDrained(session, name, draining, signal);
   if (session.state.draining.has(name) || !(await worker.deleteBackend(name, signal))) return;
+  session.onBackendDeleted(name);
   const { config, definitions, backends, unpublished } = session.state;
   session.state = {
     ...session.state,

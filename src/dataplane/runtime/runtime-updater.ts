@@ -4,7 +4,7 @@ import { messageOf } from '../../util/system-error.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { deleteBackend, deleteDrained, isDeletable, type Session } from './cleanup.js';
 import { type ReloadCause, ReloadRequired } from './command.js';
-import { initialState, readerOf } from './live-state.js';
+import { initialState, type LiveState, readerOf } from './live-state.js';
 import { type Change, planUpdate, type UpdatePlan } from './plan-update.js';
 import { checkpointOf, resume, type Resumed } from './resume.js';
 import { WorkerClient } from './worker-client.js';
@@ -15,6 +15,12 @@ export interface UpdateResult {
   /** Undefined when HAProxy now matches the files. */
   readonly reloadReason: string | undefined;
   readonly reloadCause: ReloadCause | undefined;
+}
+
+export interface RuntimeUpdaterOptions {
+  readonly sweepIntervalMs?: number | undefined;
+  /** Called before that worker can get another backend of the same name. */
+  readonly onBackendDeleted?: (workerPid: number, name: string) => void;
 }
 
 /**
@@ -38,7 +44,7 @@ export class RuntimeUpdater {
   constructor(
     private readonly target: MasterTarget,
     private readonly log: Logger,
-    private readonly sweepIntervalMs = SWEEP_INTERVAL_MS,
+    private readonly options: RuntimeUpdaterOptions = {},
   ) {}
 
   /** Records that the current worker has just loaded this release. */
@@ -47,7 +53,7 @@ export class RuntimeUpdater {
       try {
         const worker = await WorkerClient.connect(this.target.socket, this.#closed.signal);
         this.#lastWorker = worker.identity;
-        this.#session = { worker, state: initialState(readerOf(releasePath), worker.version) };
+        this.#session = this.#sessionWith(worker, initialState(readerOf(releasePath), worker.version));
         await worker.writeCheckpoint(checkpointOf(releasePath, this.#session.state), this.#closed.signal);
       } catch (error) {
         this.#invalidate(error);
@@ -66,7 +72,7 @@ export class RuntimeUpdater {
         if (worker.identity === this.#lastWorker) return undefined;
         const { state, ...resumed } = await resume(worker, this.target.directory, signal);
         this.#lastWorker = worker.identity;
-        this.#session = { worker, state };
+        this.#session = this.#sessionWith(worker, state);
         return { ...resumed, version: worker.version };
       } catch (error) {
         this.log.debug({ reason: messageOf(error) }, 'the running configuration is unknown');
@@ -112,6 +118,10 @@ export class RuntimeUpdater {
     clearTimeout(this.#sweepTimer);
   }
 
+  #sessionWith(worker: WorkerClient, state: LiveState): Session {
+    return { worker, state, onBackendDeleted: (name) => this.options.onBackendDeleted?.(worker.pid, name) };
+  }
+
   /** A removed backend is deleted early if a new one needs its name. */
   async #plan(session: Session, changes: readonly Change[], signal: AbortSignal): Promise<UpdatePlan> {
     const read = readerOf(this.target.directory);
@@ -150,7 +160,8 @@ export class RuntimeUpdater {
       this.#scheduleSweep(new Set(jobs.keys()));
     };
     const repeated = [...jobs.keys()].filter((key) => tried.has(key)).length;
-    const delayMs = this.sweepIntervalMs * Math.max(1, Math.ceil(repeated / BACKENDS_PER_INTERVAL));
+    const { sweepIntervalMs = SWEEP_INTERVAL_MS } = this.options;
+    const delayMs = sweepIntervalMs * Math.max(1, Math.ceil(repeated / BACKENDS_PER_INTERVAL));
     this.#sweepTimer = setTimeout(() => void sweep(), delayMs).unref();
   }
 

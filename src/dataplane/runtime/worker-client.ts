@@ -34,6 +34,10 @@ export class WorkerClient {
     return new WorkerClient(session, master, identity);
   }
 
+  get pid(): number {
+    return this.master.workers[0] ?? 0;
+  }
+
   get version(): string {
     return this.master.version ?? '2.6';
   }
@@ -44,7 +48,7 @@ export class WorkerClient {
    * after ten it accepts no more, not even the one on which the new worker reports that it is ready.
    */
   async assertCurrent(signal: AbortSignal): Promise<void> {
-    const [pid = 0] = this.master.workers;
+    const { pid } = this;
     const master = parseProcesses(await ask(this.session, 'show proc', signal));
     if (master === undefined) throw new ReloadRequired('command-failed', 'HAProxy reports no running worker');
     const isOld = master.oldWorkers[0] === pid;
@@ -130,7 +134,7 @@ export class WorkerClient {
   }
 
   #send(command: Command, signal: AbortSignal): Promise<string> {
-    return ask(this.session, `@!${this.master.workers[0]} ${formatCommand(command, this.#mapVersion)}`, signal);
+    return ask(this.session, `@!${this.pid} ${formatCommand(command, this.#mapVersion)}`, signal);
   }
 }
 

@@ -63,7 +63,7 @@ export class RunningProxy {
 
   #newUpdater(): RuntimeUpdater {
     const log = pino({ level: 'debug' }, { write: (line) => void this.logs.push(line) });
-    return new RuntimeUpdater(this.target, log, this.sweepIntervalMs);
+    return new RuntimeUpdater(this.target, log, { sweepIntervalMs: this.sweepIntervalMs });
   }
 
   /** Like a restart of rendergate. False if the new updater cannot take over the worker. */
