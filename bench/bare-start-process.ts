@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ApiClient } from '../src/cluster/client/api-client.js';
-import { isController } from '../src/config/controller-resources.js';
+import { isController } from '../src/config/resources/controller-resources.js';
 import type { WatchedResource } from '../src/config/render-config.js';
 import type { StoredObject } from '../src/store/canonical.js';
 import { plainStore, type PlainStore, renderPlain } from './baseline.js';

@@ -1,9 +1,9 @@
 // Parses the shipped document, and compiles its templates and modules. Runs after bundle.mjs, which deletes the result when the compiler changes.
 import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FROZEN, FROZEN_FILE } from '../dist/src/config/frozen-config.js';
-import { preparse, PREPARSED_FILE } from '../dist/src/config/preparsed.js';
-import { API_VERSION, KIND } from '../dist/src/config/schema.js';
+import { FROZEN, FROZEN_FILE } from '../dist/src/config/extends/frozen-config.js';
+import { preparse, PREPARSED_FILE } from '../dist/src/config/source/preparsed.js';
+import { API_VERSION, KIND } from '../dist/src/config/schema/schema.js';
 import { PRECOMPILED_FILE, PRECOMPILED_FROZEN_FILE, precompiledKey } from '../dist/src/template/precompiled.js';
 import { SHIPPED_CONFIG } from '../dist/src/util/package-root.js';
 

@@ -45,12 +45,12 @@ it('lets only the listed modules know the shipped templates', () => {
   const importers = FILES.filter((file) => importsOf(file).includes('config/shipped-contract.ts'));
   expect(importers.sort()).toEqual([
     'check/check-guard.ts',
-    'config/base-config.ts',
-    'config/frozen-settings.ts',
-    'config/http-settings.ts',
-    'config/inherited-spec.ts',
-    'config/internal-uses.ts',
+    'config/extends/base-config.ts',
+    'config/extends/frozen-settings.ts',
+    'config/extends/inherited-spec.ts',
+    'config/extends/internal-uses.ts',
     'config/settings/check-settings.ts',
+    'config/settings/http-settings.ts',
     'dataplane/follow/without-pod-addresses.ts',
     'dataplane/handover/prepare-reload.ts',
     'dataplane/handover/request-handover.ts',

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import type { WebhookMatch } from '../../src/cluster/webhook/webhook-configuration.js';
-import { shippedSettings } from '../../src/config/base-config.js';
-import { CLUSTER_SCOPED } from '../../src/config/cluster-scoped.js';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
+import { CLUSTER_SCOPED } from '../../src/config/resources/cluster-scoped.js';
 import { NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/shipped-contract.js';
 import { configFileOf } from '../../src/config/load-config.js';
-import { readOrThrow, templateReader } from '../../src/config/read-files.js';
+import { readOrThrow, templateReader } from '../../src/config/source/read-files.js';
 import { DEFAULT_CHECK_MEMORY } from '../../src/config/render-config.js';
-import { entriesOf, valueAt } from '../../src/config/schema-issues.js';
-import { readSource } from '../../src/config/source-document.js';
+import { entriesOf, valueAt } from '../../src/config/schema/schema-issues.js';
+import { readSource } from '../../src/config/source/source-document.js';
 import * as access from '../../src/install/access.js';
 import { CHECKER_PROGRAM } from '../../src/install/checker-program.js';
 import { CHECKER_USER, NODE_MIB } from '../../src/install/checker.js';

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { shippedSettings } from '../../src/config/base-config.js';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
 import { resolveInstall } from '../../src/tools/manifests.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';
 import { jsonSchemaOf } from '../../src/install/default-values.js';

@@ -1,7 +1,7 @@
 // npm run manifests: rewrites every committed text file that is derived from the source.
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { shippedSettings } from '../../src/config/base-config.js';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
 import { ANNOTATIONS_PAGE, annotationsPage } from './annotations-page.js';
 import { CLI_PAGE, cliReference } from './cli-reference.js';
 import { COMPATIBILITY_PAGE, compatibilityPage } from './compatibility-page.js';

@@ -1,5 +1,5 @@
 // What the chart gets from the table of settings.
-import { declaredPaths } from '../../src/config/intended-field.js';
+import { declaredPaths } from '../../src/config/schema/intended-field.js';
 import { entryOf, type SettingSchema, typesOf } from '../../src/config/settings/setting-schema.js';
 import { SETTING_WATCHES } from '../../src/config/shipped-contract.js';
 import type { ValueSchema } from '../../src/install/default-values.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type * as z from 'zod';
-import { valueAt } from '../../src/config/schema-issues.js';
+import { valueAt } from '../../src/config/schema/schema-issues.js';
 import { defaultValues, jsonSchemaOf, type ValueSchema } from '../../src/install/default-values.js';
 import { isEmpty } from '../../src/install/manifest.js';
 import { valuesSchema } from '../../src/install/values-schema.js';

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { objectMistakes } from '../config/object-mistakes.js';
+import { objectMistakes } from '../config/mistakes/object-mistakes.js';
 import { ConfigError, type RenderConfig } from '../config/render-config.js';
-import { valueAt } from '../config/schema-issues.js';
-import { API_VERSION, KIND } from '../config/schema.js';
+import { valueAt } from '../config/schema/schema-issues.js';
+import { API_VERSION, KIND } from '../config/schema/schema.js';
 import { IMAGE_ANNOTATION, SKIP_CHECK_ANNOTATION } from '../config/annotations.js';
 import type { ReviewHttpCall } from './admission.js';
 import type { AdmissionRequest } from './decode-review.js';

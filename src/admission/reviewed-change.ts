@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
-import { selectionOf, type Selects } from '../config/selection.js';
+import { selectionOf, type Selects } from '../config/resources/selection.js';
 import { objectLabel } from '../render/protocol/keys.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import { type AdmissionRequest, asRecord } from './decode-review.js';

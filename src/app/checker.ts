@@ -4,10 +4,10 @@ import { parseDocument } from 'yaml';
 import { LocalRunner } from '../check/local-runner.js';
 import { configFileOf, loadConfig } from '../config/load-config.js';
 import { parseConfigObject } from '../config/parse-config.js';
-import { readOrThrow } from '../config/read-files.js';
+import { readOrThrow } from '../config/source/read-files.js';
 import { type CheckSettings, ConfigError } from '../config/render-config.js';
-import { valueAt } from '../config/schema-issues.js';
-import { API_VERSION, KIND, SHIPPED } from '../config/schema.js';
+import { valueAt } from '../config/schema/schema-issues.js';
+import { API_VERSION, KIND, SHIPPED } from '../config/schema/schema.js';
 import { startCheckerServer } from '../server/checker-server.js';
 import { installShutdown } from '../server/shutdown.js';
 

@@ -6,7 +6,7 @@ import type { ClusterEvent, Regarding } from '../cluster/status/event-text.js';
 import type { EventWriter } from '../cluster/status/event-writer.js';
 import { StatusChangeFilter } from '../cluster/status/status-change-filter.js';
 import type { StatusWriter } from '../cluster/status/status-writer.js';
-import { patchedResources } from '../config/patched-resources.js';
+import { patchedResources } from '../config/resources/patched-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import type { Acceptance, OutcomeSink } from '../reconcile/outcome.js';
 import type { ObjectEvent } from '../render/protocol/messages.js';

@@ -7,7 +7,7 @@ import type { Checker } from '../check/checker.js';
 import type { HaproxyChecker } from '../check/haproxy-checker.js';
 import { loadConfig } from '../config/load-config.js';
 import { type RenderConfig, templatesOf } from '../config/render-config.js';
-import { withSuspectSettings } from '../config/suspect-settings.js';
+import { withSuspectSettings } from '../config/settings/suspect-settings.js';
 import { limitOf } from '../util/limited-signal.js';
 import { SHIPPED_CONFIG } from '../util/package-root.js';
 import { checkConfig } from './check-config.js';

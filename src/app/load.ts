@@ -1,7 +1,7 @@
 import { loadConfig } from '../config/load-config.js';
 import { parseConfigObject, type TemplateMistake } from '../config/parse-config.js';
 import type { ModuleSpec, RenderConfig, TemplateSource } from '../config/render-config.js';
-import type { CheckTemplate, SourceKind } from '../config/templates.js';
+import type { CheckTemplate, SourceKind } from '../config/code/templates.js';
 import { compiledModule, compileRendered } from '../template/compile-all.js';
 import { TemplateCompileError } from '../template/faults.js';
 import { checkImports } from '../template/modules/check-imports.js';

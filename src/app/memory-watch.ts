@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
-import { containerMemory } from '../config/container-memory.js';
+import { containerMemory } from '../config/schema/container-memory.js';
 
 export interface MemoryWatchOptions {
   readonly log: Pick<Logger, 'warn'>;

@@ -1,9 +1,9 @@
 import type { ConfigReviewOptions } from '../admission/config-review.js';
 import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
-import { memoryReader, textOfFile } from '../config/read-files.js';
-import { entriesOf } from '../config/schema-issues.js';
-import type { ReadTemplate } from '../config/templates.js';
-import { normalizeLineEnds } from '../config/yaml-text.js';
+import { memoryReader, textOfFile } from '../config/source/read-files.js';
+import { entriesOf } from '../config/schema/schema-issues.js';
+import type { ReadTemplate } from '../config/code/templates.js';
+import { normalizeLineEnds } from '../config/source/yaml-text.js';
 import { CONFIG_FOLDER, CONFIG_MAP, pathOf } from '../install/config-map.js';
 import { parseWithSource, type SourcedConfig } from './accepted/config-source.js';
 

@@ -1,8 +1,8 @@
 import type { Family } from '../cluster/webhook/owner-index.js';
 import { isOwned, type OwnedResource } from '../cluster/webhook/owner-references.js';
 import type { ReviewScope } from '../cluster/webhook/webhook-registration.js';
-import { appliedResources } from '../config/controller-resources.js';
-import { isSameKind } from '../config/ownership.js';
+import { appliedResources } from '../config/resources/controller-resources.js';
+import { isSameKind } from '../config/resources/ownership.js';
 import type { RenderConfig, TemplateSource } from '../config/render-config.js';
 import { singleWebhookMatch, webhookMatches } from '../install/webhook-rules.js';
 import { parsePath } from '../store/json-path.js';

@@ -5,7 +5,7 @@ import { ReviewRouter } from '../admission/review-router.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { Siblings } from '../cluster/leader/siblings.js';
 import { ConfigError, type RenderConfig } from '../config/render-config.js';
-import { DEFAULT_BODY_BYTES } from '../config/schema.js';
+import { DEFAULT_BODY_BYTES } from '../config/schema/schema.js';
 import type { ReconcileReport } from '../reconcile/coordinator.js';
 import { VersionWatch } from '../dataplane/reload/version-watch.js';
 import { saveCompileCache } from '../util/compile-cache.js';

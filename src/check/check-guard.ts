@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { Checker, CheckFile } from './checker.js';
-import { hintFor } from '../config/diagnostics.js';
+import { hintFor } from '../config/mistakes/diagnostics.js';
 import { isTrustedScript, POD_PORT, TRUSTED_LIMIT, TRUSTED_LINES, TRUSTED_SOCKET } from '../config/shipped-contract.js';
 import { MAIN_FILE } from '../config/render-config.js';
 import type { CheckFinding } from '../render/protocol/finding.js';

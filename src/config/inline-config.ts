@@ -1,11 +1,11 @@
 import { parseDocument, Scalar } from 'yaml';
-import { compressCode } from './compressed-code.js';
+import { compressCode } from './code/compressed-code.js';
 import { configFileOf } from './load-config.js';
-import { moduleDirectories } from './module-directories.js';
-import { readOrThrow } from './read-files.js';
+import { moduleDirectories } from './code/module-directories.js';
+import { readOrThrow } from './source/read-files.js';
 import type { RenderConfig, TemplateSource } from './render-config.js';
-import { entriesOf, valueAt } from './schema-issues.js';
-import { MODULE_FIELDS, TEMPLATE_FIELDS } from './schema.js';
+import { entriesOf, valueAt } from './schema/schema-issues.js';
+import { MODULE_FIELDS, TEMPLATE_FIELDS } from './schema/schema.js';
 
 /** etcd takes 1.5 MiB, and the API server adds `managedFields` and the status. */
 const MAX_PLAIN_LENGTH = 2 ** 20;

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type CheckTemplate, parseConfig } from './parse-config.js';
-import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
+import { CONFIG_FILE, readOrThrow, templateReader } from './source/read-files.js';
 import type { RenderConfig } from './render-config.js';
 
 export { CONFIG_FILE };

@@ -1,18 +1,18 @@
 import { Document, LineCounter } from 'yaml';
-import { type Base, baseOf, withReplacedModules } from './base-config.js';
-import { controllerAlias } from './controller-resources.js';
-import { checkFallbacks } from './fallback-checks.js';
-import { crossCheck, namesIn } from './cross-checks.js';
-import { Diagnostics, type FieldPath } from './diagnostics.js';
-import { withoutUnset } from './conditional-entries.js';
-import { withoutDisabled } from './disabled-resources.js';
-import { extendDocument, withoutRemovals } from './extend.js';
-import { httpOf } from './http-settings.js';
-import { gatewayWarning } from './inherited-spec.js';
-import { merge } from './merge.js';
-import { expandDirectories } from './module-directories.js';
-import { withOwnership } from './ownership.js';
-import { parseRepairing } from './parse-repairing.js';
+import { type Base, baseOf, withReplacedModules } from './extends/base-config.js';
+import { controllerAlias } from './resources/controller-resources.js';
+import { checkFallbacks } from './checks/fallback-checks.js';
+import { crossCheck, namesIn } from './checks/cross-checks.js';
+import { Diagnostics, type FieldPath } from './mistakes/diagnostics.js';
+import { withoutUnset } from './settings/conditional-entries.js';
+import { withoutDisabled } from './resources/disabled-resources.js';
+import { extendDocument, withoutRemovals } from './extends/extend.js';
+import { httpOf } from './settings/http-settings.js';
+import { gatewayWarning } from './extends/inherited-spec.js';
+import { merge } from './extends/merge.js';
+import { expandDirectories } from './code/module-directories.js';
+import { withOwnership } from './resources/ownership.js';
+import { parseRepairing } from './schema/parse-repairing.js';
 import {
   type ComponentSpec,
   type ConfigDiagnostic,
@@ -25,16 +25,22 @@ import {
   USUAL_COMMAND,
   type WatchedResource,
 } from './render-config.js';
-import { API_VERSION, type ConfigDocument, KIND, shown } from './schema.js';
-import { ownValue, valueAt } from './schema-issues.js';
+import { API_VERSION, type ConfigDocument, KIND, shown } from './schema/schema.js';
+import { ownValue, valueAt } from './schema/schema-issues.js';
 import { checkSettings, withDeclaredDefaults } from './settings/check-settings.js';
-import { resolveStatusLists } from './status-lists.js';
-import { readSource, sortedError, type Source } from './source-document.js';
-import { type CheckTemplate, type ReadTemplate, sourceFields, type TemplateLookup, Templates } from './templates.js';
-import { refuseUnusedGroups } from './unused-groups.js';
-import { MAX_CHARACTERS, normalizeLineEnds } from './yaml-text.js';
+import { resolveStatusLists } from './checks/status-lists.js';
+import { readSource, sortedError, type Source } from './source/source-document.js';
+import {
+  type CheckTemplate,
+  type ReadTemplate,
+  sourceFields,
+  type TemplateLookup,
+  Templates,
+} from './code/templates.js';
+import { refuseUnusedGroups } from './checks/unused-groups.js';
+import { MAX_CHARACTERS, normalizeLineEnds } from './source/yaml-text.js';
 
-export type { CheckTemplate, ReadTemplate, TemplateMistake } from './templates.js';
+export type { CheckTemplate, ReadTemplate, TemplateMistake } from './code/templates.js';
 
 /**
  * Checks a RenderConfig document and completes it with defaults. `file` is its path, for messages. Throws ConfigError with

@@ -1,4 +1,4 @@
-import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../config/resources/cluster-scoped.js';
 import type { ManifestObject } from '../manifests/manifest.js';
 import type { Place } from './build/place.js';
 

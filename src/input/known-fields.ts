@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { hintFor } from '../config/diagnostics.js';
+import { hintFor } from '../config/mistakes/diagnostics.js';
 
 /** Unlike strictObject, this reports each unknown field at its own path. */
 export function knownFields<Shape extends z.ZodRawShape>(

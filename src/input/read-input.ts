@@ -39,7 +39,7 @@ import {
 import type { TypeMeta } from './schemas.js';
 import { examples, singleLine, type Skip, titleOf } from './summary.js';
 import type { Unevaluated } from './unevaluated.js';
-import { isSameKind } from '../config/ownership.js';
+import { isSameKind } from '../config/resources/ownership.js';
 
 export { type InputObject, withDefaultNamespace };
 

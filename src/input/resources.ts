@@ -7,7 +7,7 @@ import { ownNamespace } from '../util/own-namespace.js';
 import { acceptsOf } from '../manifests/embedded-cluster.js';
 import { withoutSupporting } from '../manifests/gateway-kinds.js';
 import { type Accepts, placesOf } from '../manifests/manifest-set.js';
-import { inNamespace } from '../config/controller-resources.js';
+import { inNamespace } from '../config/resources/controller-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { refKey } from '../render/protocol/keys.js';
 import { Gateways, whyReplaced } from './gateway/gateways.js';

@@ -1,5 +1,5 @@
 import type { ManifestObject } from '../manifests/manifest.js';
-import { API_VERSION } from '../config/schema.js';
+import { API_VERSION } from '../config/schema/schema.js';
 import { hasSchema, type TypeMeta } from './schemas.js';
 
 /** Why skipped input may matter: it cannot be parsed, it defines a watched kind, or it is a link to a directory. */

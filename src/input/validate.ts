@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import type { FieldPath } from '../manifests/manifest-problem.js';
 import { formatPath } from '../manifests/manifest.js';
-import { hintFor, nearest } from '../config/diagnostics.js';
+import { hintFor, nearest } from '../config/mistakes/diagnostics.js';
 import { apiVersionsOf } from '../config/render-config.js';
 import { isGatewayKind } from './gateway/crd-schema.js';
 import type { InputObject } from './read-input.js';

@@ -1,7 +1,7 @@
-import { inNamespace } from '../config/controller-resources.js';
-import { patchedResources } from '../config/patched-resources.js';
+import { inNamespace } from '../config/resources/controller-resources.js';
+import { patchedResources } from '../config/resources/patched-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
-import { onlyName } from '../config/selection.js';
+import { onlyName } from '../config/resources/selection.js';
 import { groupOf } from '../cluster/client/api-group.js';
 import { CONFIG_MAP } from './config-map.js';
 import {

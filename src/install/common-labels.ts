@@ -1,4 +1,4 @@
-import { valueAt } from '../config/schema-issues.js';
+import { valueAt } from '../config/schema/schema-issues.js';
 import type { Manifest } from './manifest.js';
 import { overlay } from './values.js';
 

@@ -1,6 +1,6 @@
 import { basename, dirname, join, posix } from 'node:path';
-import { isModuleFile } from '../config/module-directories.js';
-import { listFiles } from '../config/read-files.js';
+import { isModuleFile } from '../config/code/module-directories.js';
+import { listFiles } from '../config/source/read-files.js';
 import { type RenderConfig, templatesOf } from '../config/render-config.js';
 import type { ConfigFile } from './manifest.js';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { IMAGE_ANNOTATION } from '../config/annotations.js';
-import { CONFIG_FILE } from '../config/read-files.js';
+import { CONFIG_FILE } from '../config/source/read-files.js';
 import type { RenderConfig } from '../config/render-config.js';
 import {
   type ConfigFile,

@@ -1,5 +1,5 @@
-import { specSchema } from '../config/crd-schema.js';
-import { API_VERSION, KIND } from '../config/schema.js';
+import { specSchema } from '../config/schema/crd-schema.js';
+import { API_VERSION, KIND } from '../config/schema/schema.js';
 import { type Manifest, metadata } from './manifest.js';
 
 const [GROUP = '', VERSION = ''] = API_VERSION.split('/');

@@ -1,4 +1,4 @@
-import { controllerAlias } from '../config/controller-resources.js';
+import { controllerAlias } from '../config/resources/controller-resources.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, metadata, NAME } from './manifest.js';
 

@@ -1,5 +1,5 @@
 import type { RenderConfig } from '../config/render-config.js';
-import { valueAt } from '../config/schema-issues.js';
+import { valueAt } from '../config/schema/schema-issues.js';
 import { HAPROXY_PORTS } from './ports.js';
 
 /** The ports of the first bind addresses in extraContext (deploy/haproxy/rendergate.yaml). */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
-import { valueAt } from '../config/schema-issues.js';
-import { API_VERSION, KIND } from '../config/schema.js';
+import { valueAt } from '../config/schema/schema-issues.js';
+import { API_VERSION, KIND } from '../config/schema/schema.js';
 import { nodeAddressSpec } from './haproxy-node.js';
 import { DEFAULT_TLS_SECRET, HAPROXY_NAME, type InstallOptions, NAME, withoutEmpty } from './manifest.js';
 import { describesProxy } from './proxy.js';

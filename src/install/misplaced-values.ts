@@ -1,5 +1,5 @@
 // A value that is indented too far can fall into a mapping that takes any key, such as `service.annotations`.
-import { valueAt } from '../config/schema-issues.js';
+import { valueAt } from '../config/schema/schema-issues.js';
 import { jsonSchemaOf, type ValueSchema } from './default-values.js';
 import { type Values, valuesSchema } from './values-schema.js';
 

@@ -2,7 +2,7 @@ import type { OwnerNames, OwnNames } from '../cluster/webhook/owner-index.js';
 import { hasOwnerCel, type OwnedResource, ownerNameCel, ownerReferences } from '../cluster/webhook/owner-references.js';
 import { newOrOld } from '../cluster/webhook/selection-condition.js';
 import type { MatchCondition } from '../cluster/webhook/webhook-configuration.js';
-import { isSameKind } from '../config/ownership.js';
+import { isSameKind } from '../config/resources/ownership.js';
 import { allOf, isResource, not, type RequestCondition } from './request-condition.js';
 
 /** The API server limits the length and the cost of an expression. */

@@ -1,6 +1,6 @@
 // An install has HAProxy only if its configuration renders haproxy.cfg. The chart's counterpart is `rendergate.hasProxy`.
 import { MAIN_FILE, type RenderConfig } from '../config/render-config.js';
-import { valueAt } from '../config/schema-issues.js';
+import { valueAt } from '../config/schema/schema-issues.js';
 import type { InstallOptions } from './manifest.js';
 import type { Values } from './values-schema.js';
 import { overlay } from './values.js';

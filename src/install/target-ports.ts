@@ -1,6 +1,6 @@
 // The value `targetPorts` of the Services. The chart does the same in templates/_ports.tpl.
 import type { RenderConfig } from '../config/render-config.js';
-import { valueAt } from '../config/schema-issues.js';
+import { valueAt } from '../config/schema/schema-issues.js';
 import { UsageError } from '../util/usage-error.js';
 import { offloadedPort } from './haproxy-ports.js';
 import { HAPROXY_PORTS } from './ports.js';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EXTENDABLE } from '../config/schema.js';
+import { EXTENDABLE } from '../config/schema/schema.js';
 import { haproxyPodValues, objects, serverPodValues } from './pod-values.js';
 import { serviceValues } from './service-values.js';
 

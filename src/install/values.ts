@@ -1,9 +1,9 @@
 import { type Document, LineCounter, parseAllDocuments, Scalar, type Tags, visit } from 'yaml';
-import { shippedSettings } from '../config/base-config.js';
-import { Diagnostics, type FieldPath } from '../config/diagnostics.js';
-import { declaredPaths } from '../config/intended-field.js';
+import { shippedSettings } from '../config/extends/base-config.js';
+import { Diagnostics, type FieldPath } from '../config/mistakes/diagnostics.js';
+import { declaredPaths } from '../config/schema/intended-field.js';
 import { ConfigError } from '../config/render-config.js';
-import { ownValue, reportIssues, valueAt } from '../config/schema-issues.js';
+import { ownValue, reportIssues, valueAt } from '../config/schema/schema-issues.js';
 import { isRecord } from '../util/is-record.js';
 import { defaultValues, jsonSchemaOf } from './default-values.js';
 import { valueNames, type Values, valuesSchema } from './values-schema.js';

@@ -1,11 +1,11 @@
-import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
-import { entriesOf, ownValue, valueAt } from '../config/schema-issues.js';
+import { CLUSTER_SCOPED } from '../config/resources/cluster-scoped.js';
+import { entriesOf, ownValue, valueAt } from '../config/schema/schema-issues.js';
 import { isRecord } from '../util/is-record.js';
 import { UsageError } from '../util/usage-error.js';
 import { REFUSALS } from './refusals.js';
 import { overlay } from './values.js';
 
-/** The other shipped watches inherit their namespaces from these. See config/inherited-spec.ts. */
+/** The other shipped watches inherit their namespaces from these. See config/extends/inherited-spec.ts. */
 export const LIMITED_WATCHES = ['ingresses', 'services', 'endpointslices', 'secrets'];
 
 /** The settings that name an object as NAMESPACE/NAME, by the watch that has to see it. */

@@ -12,9 +12,9 @@ import {
   type WebhookMatch,
   type WebhookRule,
 } from '../cluster/webhook/webhook-configuration.js';
-import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../config/resources/cluster-scoped.js';
 import type { WatchedResource } from '../config/render-config.js';
-import { entriesOf, valueAt } from '../config/schema-issues.js';
+import { entriesOf, valueAt } from '../config/schema/schema-issues.js';
 import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import { bypassConditions, nonBlockingByOwnership } from './ownership-conditions.js';
 import {

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../config/resources/cluster-scoped.js';
 import { apiVersionsOf, type WatchedResource } from '../config/render-config.js';
-import { selectionOf } from '../config/selection.js';
+import { selectionOf } from '../config/resources/selection.js';
 import { isSupporting } from './gateway-kinds.js';
 import type { Cluster, ClusterSink } from '../cluster/cluster.js';
 import { type ManifestWatch, watchManifests } from './manifest-directory.js';

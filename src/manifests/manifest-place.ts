@@ -1,5 +1,5 @@
 import { isAlias, isSeq, LineCounter, parseDocument, type Document } from 'yaml';
-import { stepInto } from '../config/diagnostics.js';
+import { stepInto } from '../config/mistakes/diagnostics.js';
 import type { DocumentText } from './manifest-text.js';
 import type { FieldPath } from './manifest-problem.js';
 

@@ -1,6 +1,6 @@
 import { refLabel } from '../render/protocol/keys.js';
 import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
-import type { Selects } from '../config/selection.js';
+import type { Selects } from '../config/resources/selection.js';
 import { comparePaths } from './manifest-files.js';
 import type { ManifestObject } from './manifest.js';
 

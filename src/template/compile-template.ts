@@ -1,6 +1,6 @@
 import { type AnyNode, type ImportDeclaration, parse } from 'acorn';
 import type { TemplateSource } from '../config/render-config.js';
-import { excerptOf } from '../config/excerpt.js';
+import { excerptOf } from '../config/mistakes/excerpt.js';
 import { type CompiledTemplate, sourceUrl, type TemplateTag } from './compiled-template.js';
 import { TemplateCompileError } from './faults.js';
 import { importDeclarations, readImport } from './modules/imports.js';

@@ -1,6 +1,6 @@
 import { Eta } from 'eta';
 import type { TemplateSource } from '../config/render-config.js';
-import { excerptOf } from '../config/excerpt.js';
+import { excerptOf } from '../config/mistakes/excerpt.js';
 import { TemplateCompileError } from './faults.js';
 
 /** A stretch of a template. `line` and `column` (from 1) are where it begins in the template's own text. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FROZEN } from '../config/frozen-config.js';
+import { FROZEN } from '../config/extends/frozen-config.js';
 import type { TemplateSource } from '../config/render-config.js';
 import { packageRoot } from '../util/package-root.js';
 import type { CompiledTemplate } from './compiled-template.js';

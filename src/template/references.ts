@@ -1,6 +1,6 @@
 import type { AnyNode, Identifier } from 'acorn';
 import type { TemplateSource } from '../config/render-config.js';
-import { NO_REFERENCES, type References, type SourceKind } from '../config/templates.js';
+import { NO_REFERENCES, type References, type SourceKind } from '../config/code/templates.js';
 import { compiledModule, compileRendered } from './compile-all.js';
 import { templateTree } from './compile-template.js';
 import { TemplateCompileError } from './faults.js';

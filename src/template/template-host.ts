@@ -1,4 +1,4 @@
-import { controllerName, isController } from '../config/controller-resources.js';
+import { controllerName, isController } from '../config/resources/controller-resources.js';
 import type { RenderConfig, SnippetSpec, TemplateSource, WatchedResource } from '../config/render-config.js';
 import { BOUND_GLOBALS } from './allowed-globals.js';
 import { type CompiledTemplate, type CompiledTemplates, placeInStack, type TemplateTag } from './compiled-template.js';

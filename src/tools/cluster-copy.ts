@@ -4,7 +4,7 @@ import { hasStatus } from '../cluster/client/api-error.js';
 import { isAbsence, listObjects, type ListTarget, targetsOf } from '../cluster/client/list-objects.js';
 import { objectPath } from '../cluster/client/object-path.js';
 import { servedVersion } from '../cluster/watch/absence.js';
-import { inNamespace } from '../config/controller-resources.js';
+import { inNamespace } from '../config/resources/controller-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { Gateways } from '../input/gateway/gateways.js';
 import { IngressClasses } from '../input/ingress-classes.js';

@@ -2,7 +2,7 @@ import { checkConfig } from '../app/check-config.js';
 import { loadCheckedConfig } from '../app/load.js';
 import { createHaproxyChecker } from '../check/haproxy-checker.js';
 import type { RenderConfig } from '../config/render-config.js';
-import { withSuspectSettings } from '../config/suspect-settings.js';
+import { withSuspectSettings } from '../config/settings/suspect-settings.js';
 import { warn } from '../input/summary.js';
 import { UsageError } from '../util/usage-error.js';
 import { PartialChecker } from './offline/partial-checker.js';

@@ -2,7 +2,7 @@ import { parse } from 'yaml';
 import { applySizeWarnings } from '../install/config-map.js';
 import { inlineDocument } from '../config/inline-config.js';
 import { configFileOf } from '../config/load-config.js';
-import { readOrThrow } from '../config/read-files.js';
+import { readOrThrow } from '../config/source/read-files.js';
 import { loadCommandConfig, requireChecked } from './command-config.js';
 
 export interface ConfigOptions {

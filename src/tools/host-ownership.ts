@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import { HOST_OWNERSHIP, parseReservation } from '../config/shipped-contract.js';
 import { loadCheckedConfig } from '../app/load.js';
-import { valueAt } from '../config/schema-issues.js';
+import { valueAt } from '../config/schema/schema-issues.js';
 import type { InputOptions } from '../input/options.js';
 import { warn } from '../input/summary.js';
 import { refLabel } from '../render/protocol/keys.js';

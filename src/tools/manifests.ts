@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { messageOf } from '../util/system-error.js';
 import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
 import { parseConfig } from '../config/parse-config.js';
-import { decode, memoryReader, readOrThrow, templateReader } from '../config/read-files.js';
+import { decode, memoryReader, readOrThrow, templateReader } from '../config/source/read-files.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { AUTOSCALING_WARNING } from '../install/autoscaler.js';
 import { templateFiles } from '../install/config-files.js';

@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { type Document, parseDocument, stringify } from 'yaml';
 
-import { CURRENT } from '../../src/config/frozen-config.js';
-import { CONFIG_FILE } from '../../src/config/read-files.js';
+import { CURRENT } from '../../src/config/extends/frozen-config.js';
+import { CONFIG_FILE } from '../../src/config/source/read-files.js';
 import { USUAL_COMMAND } from '../../src/config/render-config.js';
 import { isRecord } from '../../src/util/is-record.js';
 import { SHIPPED_CONFIG } from '../support/project.js';

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { CodeDecompressor, compressCode } from '../../src/config/compressed-code.js';
+import { CodeDecompressor, compressCode } from '../../src/config/code/compressed-code.js';
 
 const CODE = 'export const answer = 42;\n';
 

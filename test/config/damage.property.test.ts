@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Document, isCollection, isScalar, isSeq, type Pair, parseDocument, visit } from 'yaml';
 
 import { parseConfig } from '../../src/config/parse-config.js';
-import { templateReader } from '../../src/config/read-files.js';
+import { templateReader } from '../../src/config/source/read-files.js';
 import { ConfigError } from '../../src/config/render-config.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { compileMistakes, parseCheckedObject } from '../../src/app/load.js';
 import { FROZEN_SETTINGS } from '../../src/config/shipped-contract.js';
-import { internalUses, describeUse } from '../../src/config/internal-uses.js';
+import { internalUses, describeUse } from '../../src/config/extends/internal-uses.js';
 import { templatesOf } from '../../src/config/render-config.js';
-import { API_VERSION, KIND } from '../../src/config/schema.js';
-import { Templates } from '../../src/config/templates.js';
+import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
+import { Templates } from '../../src/config/code/templates.js';
 import { referencesOf } from '../../src/template/references.js';
 
 const load = (spec) =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { groupCircles, type GroupUse } from '../../src/config/group-circles.js';
+import { groupCircles, type GroupUse } from '../../src/config/checks/group-circles.js';
 
 /** `a: b c?` is a component of the group a that consumes b, and c if it is there. */
 function uses(...lines: readonly string[]): Record<string, GroupUse> {

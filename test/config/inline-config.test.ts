@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { load as readYaml } from 'js-yaml';
-import { compressCode } from '../../src/config/compressed-code.js';
+import { compressCode } from '../../src/config/code/compressed-code.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { parseConfig, parseConfigObject } from '../../src/config/parse-config.js';

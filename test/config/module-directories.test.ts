@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../../src/app/load.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { parseConfig } from '../../src/config/parse-config.js';
-import { memoryReader } from '../../src/config/read-files.js';
+import { memoryReader } from '../../src/config/source/read-files.js';
 import { watchedPaths } from '../../src/install/config-files.js';
 import { keyOf, pathOf } from '../../src/install/config-map.js';
 import { compiledModule } from '../../src/template/compile-all.js';

@@ -6,7 +6,7 @@ import { loadCheckedConfig, parseCheckedObject } from '../../src/app/load.js';
 import { reviewScope } from '../../src/app/review-scope.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { ConfigError, type RenderConfig } from '../../src/config/render-config.js';
-import { API_VERSION, KIND } from '../../src/config/schema.js';
+import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
 import { configFiles } from '../support/config-files.js';
 import { makeScratch } from '../support/scratch.js';
 

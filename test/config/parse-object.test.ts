@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { load as readYaml } from 'js-yaml';
-import { objectMistakes } from '../../src/config/object-mistakes.js';
+import { objectMistakes } from '../../src/config/mistakes/object-mistakes.js';
 import { type CheckTemplate, parseConfigObject } from '../../src/config/parse-config.js';
 import { ConfigError, type RenderConfig } from '../../src/config/render-config.js';
 import { GOOD, load } from './documents.js';

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { parseConfig } from '../../src/config/parse-config.js';
-import { preparse, preparsed } from '../../src/config/preparsed.js';
-import { templateReader } from '../../src/config/read-files.js';
+import { preparse, preparsed } from '../../src/config/source/preparsed.js';
+import { templateReader } from '../../src/config/source/read-files.js';
 import { SHIPPED_CONFIG } from '../../src/util/package-root.js';
 
 const file = join(SHIPPED_CONFIG, 'rendergate.yaml');

@@ -5,7 +5,7 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   selectionOf,
-} from '../../src/config/selection.js';
+} from '../../src/config/resources/selection.js';
 
 const OBJECT = {
   metadata: { name: 'web', namespace: 'shop', labels: { app: 'web', tier: 'a', empty: '' } },

@@ -4,7 +4,7 @@ import { isMap, isScalar, parseDocument, stringify, type Scalar } from 'yaml';
 
 import { parseConfig, type TemplateMistake } from '../../src/config/parse-config.js';
 import { type ConfigDiagnostic, ConfigError, type TemplateSource } from '../../src/config/render-config.js';
-import { offsetInFile } from '../../src/config/template-place.js';
+import { offsetInFile } from '../../src/config/code/template-place.js';
 import { GOOD } from './documents.js';
 
 /** What is told of a document in whose inline templates `oops` is a mistake. */

@@ -1,6 +1,6 @@
 import type { Checker } from '../../src/check/checker.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
-import { inNamespace } from '../../src/config/controller-resources.js';
+import { inNamespace } from '../../src/config/resources/controller-resources.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { acceptsOf } from '../../src/manifests/embedded-cluster.js';
 import { placesOf } from '../../src/manifests/manifest-set.js';

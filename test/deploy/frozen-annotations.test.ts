@@ -1,7 +1,7 @@
 // The templates of 0.1 must refuse every access annotation that was added later.
 import { expect, it } from '@jest/globals';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { readFrozen } from '../../src/config/frozen-config.js';
+import { readFrozen } from '../../src/config/extends/frozen-config.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { gateway, gatewayClass, httpRoute, openCluster, openGatewaySite, prefixRule } from './gateway-support.js';
 import { startOrigin } from './origin.js';

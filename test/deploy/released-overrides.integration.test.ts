@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { parse } from 'yaml';
 import { parseCheckedObject } from '../../src/app/load.js';
-import { readFrozen } from '../../src/config/frozen-config.js';
-import { API_VERSION, KIND } from '../../src/config/schema.js';
+import { readFrozen } from '../../src/config/extends/frozen-config.js';
+import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
 import { compileModule } from '../../src/template/modules/compile-module.js';
 import { HAPROXY_CHECK, Workshop } from '../check/stand-in.js';
 import { RELEASES, whyNoRelease } from '../e2e/setup/released.js';

@@ -1,6 +1,6 @@
 import { issueCertificate, type IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { parseConfig } from '../../src/config/parse-config.js';
-import { templateReader } from '../../src/config/read-files.js';
+import { templateReader } from '../../src/config/source/read-files.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { PROJECT_ROOT } from '../support/project.js';

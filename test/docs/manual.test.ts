@@ -14,7 +14,7 @@ import {
   shippedDocument,
 } from '../../scripts/generate/settings-module.js';
 import { settingsPages } from '../../scripts/generate/settings-pages.js';
-import { shippedSettings } from '../../src/config/base-config.js';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
 import { githubSlug } from '../../site/.vitepress/github-markdown.mjs';
 import { captures, PAGES, prose, read, yamlExamples } from './pages.js';
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type Narrowing, selectionOf } from '../../src/config/selection.js';
+import { type Narrowing, selectionOf } from '../../src/config/resources/selection.js';
 import { selectionCondition } from '../../src/cluster/webhook/selection-condition.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';

@@ -1,5 +1,5 @@
-import { httpOf } from '../../src/config/http-settings.js';
-import { defaultHttp } from '../../src/config/schema.js';
+import { httpOf } from '../../src/config/settings/http-settings.js';
+import { defaultHttp } from '../../src/config/schema/schema.js';
 
 const ISSUER = 'https://login.example.com';
 const settings = { jwtProviders: { staff: { issuer: `${ISSUER}/staff` } } };

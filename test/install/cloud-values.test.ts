@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { valueAt } from '../../src/config/schema-issues.js';
+import { valueAt } from '../../src/config/schema/schema-issues.js';
 import { CHART } from '../../src/install/chart-files.js';
 import { installation } from '../../src/install/install.js';
 import type { Manifest } from '../../src/install/manifest.js';

@@ -3,7 +3,7 @@ import { reviewScope } from '../../src/app/review-scope.js';
 import { resolveInstall } from '../../src/tools/manifests.js';
 import { parseConfigObject } from '../../src/config/parse-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
-import { API_VERSION, KIND } from '../../src/config/schema.js';
+import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
 import { serverAccess } from '../../src/install/access.js';
 import { applySizeWarnings } from '../../src/install/config-map.js';
 import { gatewayClass, servesGateways } from '../../src/install/gateway-api.js';

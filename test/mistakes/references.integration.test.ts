@@ -3,7 +3,7 @@ import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { isDeepStrictEqual } from 'node:util';
 import { beforeAll, expect, it } from '@jest/globals';
-import { inNamespace } from '../../src/config/controller-resources.js';
+import { inNamespace } from '../../src/config/resources/controller-resources.js';
 import { acceptsOf } from '../../src/manifests/embedded-cluster.js';
 import { placesOf } from '../../src/manifests/manifest-set.js';
 import { parseManifests } from '../../src/manifests/manifest.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { shippedSettings } from '../../src/config/base-config.js';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
 import { describeMistake, settingMistakes } from '../../src/config/settings/setting-mistakes.js';
 import { jsonSchemaOf } from '../../src/install/default-values.js';
-import { merge } from '../../src/config/merge.js';
+import { merge } from '../../src/config/extends/merge.js';
 import { parseConfigObject } from '../../src/config/parse-config.js';
 import { documentOfValues } from '../../src/install/installed-config.js';
 import { misplacedValueWarnings } from '../../src/install/misplaced-values.js';

@@ -1,4 +1,4 @@
-import { shippedSettings } from '../../src/config/base-config.js';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
 import { describeMistake, settingMistakes } from '../../src/config/settings/setting-mistakes.js';
 
 const schema = shippedSettings();

@@ -1,5 +1,5 @@
 import { CONFIG_FILE, configFileOf } from '../../src/config/load-config.js';
-import { readOrThrow } from '../../src/config/read-files.js';
+import { readOrThrow } from '../../src/config/source/read-files.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { templateFiles } from '../../src/install/config-files.js';
 

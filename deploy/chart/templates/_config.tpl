@@ -80,7 +80,7 @@ rendergate.yaml: |
 {{- $_ := set $spec "watchedResources" $watches }}
 {{- end }}
 
-{{/* The shipped spec with the overrides, as JSON. It follows src/config/inherited-spec.ts. */}}
+{{/* The shipped spec with the overrides, as JSON. It follows src/config/extends/inherited-spec.ts. */}}
 {{- define "rendergate.extendedSpec" -}}
 {{- $spec := toJson .Shipped.spec | fromJson }}
 {{- $own := include "rendergate.overrides" . | fromJson }}

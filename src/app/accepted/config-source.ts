@@ -2,9 +2,9 @@ import { dirname } from 'node:path';
 import * as z from 'zod';
 import { configFileOf } from '../../config/load-config.js';
 import { parseConfig } from '../../config/parse-config.js';
-import { memoryReader, readOrThrow, templateReader } from '../../config/read-files.js';
+import { memoryReader, readOrThrow, templateReader } from '../../config/source/read-files.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import type { ReadTemplate } from '../../config/templates.js';
+import type { ReadTemplate } from '../../config/code/templates.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../load.js';
 

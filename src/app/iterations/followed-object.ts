@@ -7,7 +7,7 @@ import {
   type RenderConfigObject,
   RenderConfigStatus,
 } from '../../cluster/status/render-config-status.js';
-import { objectMistakes } from '../../config/object-mistakes.js';
+import { objectMistakes } from '../../config/mistakes/object-mistakes.js';
 import { ConfigError } from '../../config/render-config.js';
 import type { ConfigRevision } from './config-revision.js';
 import { firstLine, FollowedConfig, type FollowOptions, type Problem } from './followed-config.js';

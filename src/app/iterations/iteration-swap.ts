@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { withSuspectSettings } from '../../config/suspect-settings.js';
+import { withSuspectSettings } from '../../config/settings/suspect-settings.js';
 import type { ConfigSource, SourcedConfig } from '../accepted/config-source.js';
 import type { Iteration } from './iteration.js';
 import { type Cause, type Blocker, tryIteration } from './trial.js';

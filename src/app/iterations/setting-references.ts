@@ -1,7 +1,7 @@
 import type { ClusterSink } from '../../cluster/cluster.js';
-import { fieldName, type FieldPath } from '../../config/diagnostics.js';
+import { fieldName, type FieldPath } from '../../config/mistakes/diagnostics.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { entriesOf } from '../../config/schema-issues.js';
+import { entriesOf } from '../../config/schema/schema-issues.js';
 import { entryOf, fieldOf, type SettingSchema } from '../../config/settings/setting-schema.js';
 import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
 

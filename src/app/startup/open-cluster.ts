@@ -2,7 +2,7 @@ import type { ApiClient } from '../../cluster/client/api-client.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { acceptsOf, EmbeddedCluster } from '../../manifests/embedded-cluster.js';
 import { KubeCluster } from '../../cluster/watch/kube-cluster.js';
-import { appliedResources, inNamespace } from '../../config/controller-resources.js';
+import { appliedResources, inNamespace } from '../../config/resources/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { UsageError } from '../../util/usage-error.js';
 import { ownNamespace } from '../../util/own-namespace.js';

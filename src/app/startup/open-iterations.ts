@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
-import { inNamespace } from '../../config/controller-resources.js';
+import { inNamespace } from '../../config/resources/controller-resources.js';
 import { EmbeddedCluster } from '../../manifests/embedded-cluster.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { Metrics } from '../../server/metrics.js';

@@ -1,4 +1,4 @@
-import { valueAt } from '../../config/schema-issues.js';
+import { valueAt } from '../../config/schema/schema-issues.js';
 
 export const IS_DEFAULT = 'ingressclass.kubernetes.io/is-default-class';
 

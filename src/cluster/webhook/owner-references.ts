@@ -1,6 +1,6 @@
-import { isSameKind } from '../../config/ownership.js';
+import { isSameKind } from '../../config/resources/ownership.js';
 import type { Ownership, WatchedResource } from '../../config/render-config.js';
-import { ownValue } from '../../config/schema-issues.js';
+import { ownValue } from '../../config/schema/schema-issues.js';
 import { ANY, parsePath, valuesAt } from '../../store/json-path.js';
 import { groupOf } from '../client/api-group.js';
 

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { inNamespace } from '../../config/controller-resources.js';
+import { inNamespace } from '../../config/resources/controller-resources.js';
 import type { WatchedResource } from '../../config/render-config.js';
 import { limitOf, unlessAborted } from '../../util/limited-signal.js';
 import type { ApiClient } from '../client/api-client.js';

@@ -4,7 +4,7 @@ import {
   type LabelRequirement,
   parseFieldSelector,
   parseLabelSelector,
-} from '../../config/selection.js';
+} from '../../config/resources/selection.js';
 import { groupOf } from '../client/api-group.js';
 
 /**

@@ -1,14 +1,14 @@
 // Applies `spec.extraContextSchema` while a RenderConfig is loaded.
 import { runInNewContext } from 'node:vm';
 import { isRecord } from '../../util/is-record.js';
-import type { Base } from '../base-config.js';
-import { type Diagnostics, type FieldPath, nearest } from '../diagnostics.js';
-import { FROZEN_DIRECTORY } from '../frozen-config.js';
+import type { Base } from '../extends/base-config.js';
+import { type Diagnostics, type FieldPath, nearest } from '../mistakes/diagnostics.js';
+import { FROZEN_DIRECTORY } from '../extends/frozen-config.js';
 import { MAIN_FILE, type RenderConfig, templatesOf } from '../render-config.js';
-import { entriesOf, ownValue, reportIssues, valueAt } from '../schema-issues.js';
-import { jsonMapping } from '../schema.js';
+import { entriesOf, ownValue, reportIssues, valueAt } from '../schema/schema-issues.js';
+import { jsonMapping } from '../schema/schema.js';
 import { FROZEN_SETTINGS, SETTING_WATCHES } from '../shipped-contract.js';
-import type { Source } from '../source-document.js';
+import type { Source } from '../source/source-document.js';
 import { withDefaults } from './setting-defaults.js';
 import { describeMistake, type SettingMistake, settingMistakes } from './setting-mistakes.js';
 import { type SettingSchema, settingSchema } from './setting-schema.js';

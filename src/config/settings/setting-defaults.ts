@@ -1,5 +1,5 @@
 import { isRecord } from '../../util/is-record.js';
-import { ownValue } from '../schema-issues.js';
+import { ownValue } from '../schema/schema-issues.js';
 import { entryOf, fieldOf, type SettingSchema } from './setting-schema.js';
 
 /** In values and characters of defaults. Those of nested lists multiply, so a small schema could fill the heap. */

@@ -1,8 +1,8 @@
 import { isRecord } from '../../util/is-record.js';
-import { fieldName, type FieldPath, MAX_MISTAKES } from '../diagnostics.js';
-import { declaredPaths, suggestionFor } from '../intended-field.js';
-import { ownValue } from '../schema-issues.js';
-import { shown } from '../schema.js';
+import { fieldName, type FieldPath, MAX_MISTAKES } from '../mistakes/diagnostics.js';
+import { declaredPaths, suggestionFor } from '../schema/intended-field.js';
+import { ownValue } from '../schema/schema-issues.js';
+import { shown } from '../schema/schema.js';
 import { entryOf, fieldOf, type SettingSchema } from './setting-schema.js';
 import { fixFor, hasType, isValid } from './setting-values.js';
 

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { isCidr } from '../../util/is-cidr.js';
 import { isRecord } from '../../util/is-record.js';
-import { nearest } from '../diagnostics.js';
+import { nearest } from '../mistakes/diagnostics.js';
 import { type SettingFormat, type SettingSchema, type SettingType, typesOf } from './setting-schema.js';
 
 const HAS_TYPE: Readonly<Record<SettingType, (value: unknown) => boolean>> = {

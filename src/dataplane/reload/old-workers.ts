@@ -1,4 +1,4 @@
-import { containerMemory } from '../../config/container-memory.js';
+import { containerMemory } from '../../config/schema/container-memory.js';
 import { askMaster, type MasterTarget } from './master-socket.js';
 import { parseWorkerInfo, workerBytes, type WorkerInfo } from './worker-memory.js';
 

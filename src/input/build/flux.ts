@@ -1,5 +1,5 @@
 import { join, posix } from 'node:path';
-import { entriesOf } from '../../config/schema-issues.js';
+import { entriesOf } from '../../config/schema/schema-issues.js';
 import type { InputObject } from '../input-object.js';
 import { titleOf } from '../summary.js';
 import { type Build, BuildError, type Job, kindAffectsTraffic, pick, valueOf, withContext } from './build.js';

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { documentsOf, type Mapping } from '../../manifests/manifest.js';
-import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
-import { entriesOf } from '../../config/schema-issues.js';
+import { CLUSTER_SCOPED } from '../../config/resources/cluster-scoped.js';
+import { entriesOf } from '../../config/schema/schema-issues.js';
 import type { InputObject } from '../input-object.js';
 import { type Build, BuildError, type Job, problemOf, valueOf, withValue } from './build.js';
 import type { Checkout } from './checkout.js';

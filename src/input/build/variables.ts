@@ -1,4 +1,4 @@
-import { entriesOf } from '../../config/schema-issues.js';
+import { entriesOf } from '../../config/schema/schema-issues.js';
 import { isRecord } from '../../util/is-record.js';
 import type { InputObject } from '../input-object.js';
 import { titleOf } from '../summary.js';

@@ -1,4 +1,4 @@
-import { isSameKind } from '../../config/ownership.js';
+import { isSameKind } from '../../config/resources/ownership.js';
 import type { RenderConfig, WatchedResource } from '../../config/render-config.js';
 import { gatewayFamily, withoutSupporting } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';

@@ -1,6 +1,6 @@
 import { type OwnerReference, ownerReferences, ownersOf, watchOf } from '../../cluster/webhook/owner-references.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { ownValue } from '../../config/schema-issues.js';
+import { ownValue } from '../../config/schema/schema-issues.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject, Mapping } from '../../manifests/manifest.js';
 import { isRecord } from '../../util/is-record.js';

@@ -1,6 +1,6 @@
 import type { CheckFinding } from '../protocol/finding.js';
 import type { TemplateSource } from '../../config/render-config.js';
-import { excerptOf } from '../../config/excerpt.js';
+import { excerptOf } from '../../config/mistakes/excerpt.js';
 import { isWritten } from '../../template/backend-name.js';
 import type { GivenText, TracePiece } from '../../template/template-io.js';
 import type { TextTrace } from '../../template/text-trace.js';

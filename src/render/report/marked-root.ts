@@ -1,6 +1,6 @@
 import { tcpEntryPoint } from '../../config/shipped-contract.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../../config/resources/cluster-scoped.js';
 import type { StoredObject } from '../../store/canonical.js';
 import { isRecord } from '../../util/is-record.js';
 import { refKey } from '../protocol/keys.js';

@@ -1,4 +1,4 @@
-import { demandDrivenGroups } from '../../config/demand-driven.js';
+import { demandDrivenGroups } from '../../config/checks/demand-driven.js';
 import type { ComponentSpec, OutputKind } from '../../config/render-config.js';
 
 export interface PlannedGroup {

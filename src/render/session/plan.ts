@@ -1,4 +1,4 @@
-import { isController } from '../../config/controller-resources.js';
+import { isController } from '../../config/resources/controller-resources.js';
 import type { ComponentSpec, OutputSpec, RenderConfig, WatchedResource } from '../../config/render-config.js';
 import { parsePath, type Path } from '../../store/json-path.js';
 import { type GroupPlan, planGroups } from './group-plan.js';

@@ -1,4 +1,4 @@
-import { isController } from '../../config/controller-resources.js';
+import { isController } from '../../config/resources/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { deepFrozen } from '../../template/template-host.js';
 import type { TemplateCall } from '../../template/template-io.js';

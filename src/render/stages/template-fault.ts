@@ -1,6 +1,6 @@
 import type { TemplateSource } from '../../config/render-config.js';
 import { type CompiledTemplate, placeInStack } from '../../template/compiled-template.js';
-import { excerptOf } from '../../config/excerpt.js';
+import { excerptOf } from '../../config/mistakes/excerpt.js';
 import { fieldSteps } from '../../util/field-path.js';
 import { fieldWithValue, findString } from '../../util/find-field.js';
 import { FieldFault, isScalar, shown, SizeFault, TemplateFault } from '../../template/faults.js';

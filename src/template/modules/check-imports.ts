@@ -1,6 +1,6 @@
-import { hintFor } from '../../config/diagnostics.js';
+import { hintFor } from '../../config/mistakes/diagnostics.js';
 import { BUILTIN_MODULE, type ModuleSpec } from '../../config/render-config.js';
-import type { TemplateMistake } from '../../config/templates.js';
+import type { TemplateMistake } from '../../config/code/templates.js';
 import { compiledModule } from '../compile-all.js';
 import { CALL_PARAMETERS } from '../compile-template.js';
 import type { CompiledTemplate, ModuleImport } from '../compiled-template.js';

@@ -7,9 +7,9 @@ import {
   type Program,
   type VariableDeclarator,
 } from 'acorn';
-import { excerptOf } from '../../config/excerpt.js';
+import { excerptOf } from '../../config/mistakes/excerpt.js';
 import type { TemplateSource } from '../../config/render-config.js';
-import { placeOf } from '../../config/templates.js';
+import { placeOf } from '../../config/code/templates.js';
 import { BOUND_GLOBALS } from '../allowed-globals.js';
 import { type CompiledTemplate, type ModuleImport, sourceUrl } from '../compiled-template.js';
 import { TemplateCompileError } from '../faults.js';

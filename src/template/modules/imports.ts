@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { Identifier, ImportDeclaration, Literal } from 'acorn';
-import type { Place } from '../../config/diagnostics.js';
+import type { Place } from '../../config/mistakes/diagnostics.js';
 import type { ModuleImport } from '../compiled-template.js';
 import type { Reject } from '../syntax.js';
 

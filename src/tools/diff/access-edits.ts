@@ -1,5 +1,5 @@
 // Finds the edits of access rules after which a route may admit more clients.
-import { entriesOf, valueAt } from '../../config/schema-issues.js';
+import { entriesOf, valueAt } from '../../config/schema/schema-issues.js';
 import { mappingsAt } from '../../input/gateway/references.js';
 import type { Mapping } from '../../manifests/manifest.js';
 import type { Impact } from '../../render/protocol/traffic.js';

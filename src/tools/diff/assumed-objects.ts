@@ -1,6 +1,6 @@
 // Stand-ins for the Services, Secrets and CA bundles that charts and operators create, so that no repository has them.
 import { createPublicKey } from 'node:crypto';
-import { entriesOf, ownValue, valueAt } from '../../config/schema-issues.js';
+import { entriesOf, ownValue, valueAt } from '../../config/schema/schema-issues.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { ASSUMED_NAME, JWT_PROVIDERS } from '../../config/shipped-contract.js';
 import { asString, mappingsAt } from '../../input/gateway/references.js';

@@ -1,5 +1,5 @@
 import type { FieldPath } from '../../manifests/manifest-problem.js';
-import { ownValue } from '../../config/schema-issues.js';
+import { ownValue } from '../../config/schema/schema-issues.js';
 
 /** The paths of the values that differ between two JSON values. An added or removed mapping counts by its values. */
 export function changedPaths(before: unknown, after: unknown, path: FieldPath = []): readonly FieldPath[] {

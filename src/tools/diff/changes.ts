@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { inNamespace } from '../../config/controller-resources.js';
+import { inNamespace } from '../../config/resources/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { valueAt } from '../../config/schema-issues.js';
+import { valueAt } from '../../config/schema/schema-issues.js';
 import type { ChangedObject } from '../../input/changed-objects.js';
 import type { InputObject } from '../../input/read-input.js';
 import type { Resources } from '../../input/resources.js';

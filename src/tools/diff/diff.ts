@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { RenderConfig } from '../../config/render-config.js';
-import { KIND } from '../../config/schema.js';
+import { KIND } from '../../config/schema/schema.js';
 import { gatewayController } from '../../input/gateway/gateways.js';
 import { configForInput, hasOwnClass, NO_GATEWAY_CLASS } from '../../input/gateway/opt-in.js';
 import { IngressClasses, isIngress } from '../../input/ingress-classes.js';

@@ -1,5 +1,5 @@
 // What fails the gate, in a form that depends on nothing else in the trees.
-import { valueAt } from '../../config/schema-issues.js';
+import { valueAt } from '../../config/schema/schema-issues.js';
 import { digestOf } from '../../input/build/helm/template.js';
 import { titleOf } from '../../input/summary.js';
 import { changedPaths } from './changed-paths.js';

@@ -1,5 +1,5 @@
 // Finds the changed objects that the impacts do not account for.
-import { entriesOf, valueAt } from '../../config/schema-issues.js';
+import { entriesOf, valueAt } from '../../config/schema/schema-issues.js';
 import type { ChangedObject } from '../../input/changed-objects.js';
 import { mappingsAt } from '../../input/gateway/references.js';
 import type { InputObject } from '../../input/read-input.js';

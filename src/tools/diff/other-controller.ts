@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { withoutWork } from '../../admission/decision.js';
 import type { Checker } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { valueAt } from '../../config/schema-issues.js';
+import { valueAt } from '../../config/schema/schema-issues.js';
 import { Gateways } from '../../input/gateway/gateways.js';
 import { mappingsAt, parentsOf, specOf } from '../../input/gateway/references.js';
 import { isDefaultClass } from '../../cluster/webhook/default-class.js';

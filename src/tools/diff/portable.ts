@@ -1,5 +1,5 @@
 // Reduces another controller's objects to what means the same in every controller, so that rendergate refuses none of it.
-import { entriesOf } from '../../config/schema-issues.js';
+import { entriesOf } from '../../config/schema/schema-issues.js';
 import { mappingsAt } from '../../input/gateway/references.js';
 import type { Mapping } from '../../manifests/manifest.js';
 import type { Stored } from './stored.js';

@@ -1,5 +1,5 @@
 // Reads the access rules that objects ask for, including those that only another controller enforces.
-import { entriesOf, valueAt } from '../../config/schema-issues.js';
+import { entriesOf, valueAt } from '../../config/schema/schema-issues.js';
 import { mappingsAt } from '../../input/gateway/references.js';
 import type { Mapping } from '../../manifests/manifest.js';
 import { refOf } from '../../render/protocol/objects.js';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupOf } from '../../cluster/client/api-group.js';
-import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../../config/resources/cluster-scoped.js';
 import { pick } from '../../input/build/build.js';
 import { type ChangedObject, changedObjects, type ChangeOptions, type Changes } from '../../input/changed-objects.js';
 import type { InputConfig } from '../../input/gateway/opt-in.js';

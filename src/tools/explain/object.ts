@@ -1,4 +1,4 @@
-import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../../config/resources/cluster-scoped.js';
 import type { WatchedResource } from '../../config/render-config.js';
 import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../../render/protocol/explanation.js';
 import { objectLabel } from '../../render/protocol/keys.js';

@@ -1,6 +1,6 @@
 import { type AdmissionRequest, decodeReview } from '../../admission/decode-review.js';
 import { groupOf, versionOf } from '../../cluster/client/api-group.js';
-import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../../config/resources/cluster-scoped.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import { UsageError } from '../../util/usage-error.js';
 

@@ -1,5 +1,5 @@
 import { dump } from 'js-yaml';
-import { inNamespace } from '../../config/controller-resources.js';
+import { inNamespace } from '../../config/resources/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { titleOf } from '../../input/summary.js';
 import { fieldErrors, typeError } from '../../input/validate.js';

@@ -2,7 +2,7 @@ import { type Judgement, withoutWork } from '../../admission/decision.js';
 import { scopeOf } from '../../admission/reviewed-change.js';
 import { Gateways } from '../../input/gateway/gateways.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
-import { isSameKind } from '../../config/ownership.js';
+import { isSameKind } from '../../config/resources/ownership.js';
 import type { RenderHandles } from '../../render/host/render-handles.js';
 import type { ReviewWork } from '../../render/protocol/inspection.js';
 import { refKey } from '../../render/protocol/keys.js';

@@ -1,13 +1,13 @@
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { compileMistakes } from '../../app/load.js';
-import { Diagnostics } from '../../config/diagnostics.js';
+import { Diagnostics } from '../../config/mistakes/diagnostics.js';
 import { configFileOf } from '../../config/load-config.js';
-import { isModuleFile } from '../../config/module-directories.js';
+import { isModuleFile } from '../../config/code/module-directories.js';
 import { parseConfig } from '../../config/parse-config.js';
-import { CONFIG_FILE, memoryReader, readOrThrow } from '../../config/read-files.js';
+import { CONFIG_FILE, memoryReader, readOrThrow } from '../../config/source/read-files.js';
 import { ConfigError, type RenderConfig, templatesOf, USUAL_COMMAND } from '../../config/render-config.js';
-import { parseYamlText } from '../../config/yaml-text.js';
+import { parseYamlText } from '../../config/source/yaml-text.js';
 import type { Workspace } from './api.js';
 
 /** Edits wait for the render before them, so an endless template must end soon. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { dump } from 'js-yaml';
 import { refLabel } from '../../render/protocol/keys.js';
 import type { Judgement } from '../../admission/decision.js';
-import { hintFor } from '../../config/diagnostics.js';
+import { hintFor } from '../../config/mistakes/diagnostics.js';
 import type { FieldPath } from '../../manifests/manifest-problem.js';
 import type { Mapping } from '../../manifests/manifest.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';

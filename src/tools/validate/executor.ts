@@ -2,7 +2,7 @@ import { type Judgement, withoutWork } from '../../admission/decision.js';
 import { scopeOf } from '../../admission/reviewed-change.js';
 import type { CheckOutcome } from '../../check/checker.js';
 import { createHaproxyChecker } from '../../check/haproxy-checker.js';
-import { inNamespace } from '../../config/controller-resources.js';
+import { inNamespace } from '../../config/resources/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { acceptsOf } from '../../manifests/embedded-cluster.js';
 import { placesOf } from '../../manifests/manifest-set.js';

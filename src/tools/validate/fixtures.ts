@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
-import { hintFor } from '../../config/diagnostics.js';
+import { CLUSTER_SCOPED } from '../../config/resources/cluster-scoped.js';
+import { hintFor } from '../../config/mistakes/diagnostics.js';
 import { type RenderConfig, templatesOf } from '../../config/render-config.js';
 import { describeMistake, settingMistakes } from '../../config/settings/setting-mistakes.js';
-import { isSameKind } from '../../config/ownership.js';
+import { isSameKind } from '../../config/resources/ownership.js';
 import { type InputObject, readInput } from '../../input/read-input.js';
 import { groupOf } from '../../cluster/client/api-group.js';
 import { titleOf } from '../../input/summary.js';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { hintFor } from '../../config/diagnostics.js';
+import { hintFor } from '../../config/mistakes/diagnostics.js';
 import { STATUS_VARIANTS } from '../../render/protocol/status.js';
 
 /** A mapping that rejects unknown fields and suggests the nearest known one. */

@@ -1,4 +1,4 @@
-import { fieldName } from '../../config/diagnostics.js';
+import { fieldName } from '../../config/mistakes/diagnostics.js';
 import { singleLine } from '../../input/summary.js';
 import { lineFinder } from '../../manifests/manifest-place.js';
 import type { FieldPath } from '../../manifests/manifest-problem.js';

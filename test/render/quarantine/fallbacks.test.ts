@@ -1,5 +1,5 @@
 import { parseCheckedObject } from '../../../src/app/load.js';
-import { API_VERSION, KIND } from '../../../src/config/schema.js';
+import { API_VERSION, KIND } from '../../../src/config/schema/schema.js';
 import { site } from '../../support/render-config.js';
 import { openRooted, type World } from '../../support/runtime-world.js';
 import { makeScratch } from '../../support/scratch.js';

@@ -1,4 +1,4 @@
-import { entriesOf, ownValue } from '../../../config/schema-issues.js';
+import { entriesOf, ownValue } from '../../../config/schema/schema-issues.js';
 import type { Mapping } from '../../../manifests/manifest.js';
 import type { InputObject } from '../../input-object.js';
 import { type Build, BuildError, pick, valueOf, withValue } from '../build.js';

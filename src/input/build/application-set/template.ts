@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { entriesOf, ownValue, valueAt } from '../../../config/schema-issues.js';
+import { entriesOf, ownValue, valueAt } from '../../../config/schema/schema-issues.js';
 import type { Mapping } from '../../../manifests/manifest.js';
 import { isRecord } from '../../../util/is-record.js';
 import { BuildError } from '../build.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CLUSTER_SCOPED } from '../../../config/cluster-scoped.js';
+import { CLUSTER_SCOPED } from '../../../config/resources/cluster-scoped.js';
 import { parseManifests } from '../../../manifests/manifest.js';
 import { isRecord } from '../../../util/is-record.js';
 import { runProgram } from '../run-program.js';

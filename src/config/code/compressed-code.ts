@@ -1,0 +1,41 @@
+import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync } from 'node:zlib';
+import { systemErrorCode } from '../../util/system-error.js';
+
+const MAX_MIB = 16;
+/** The highest takes several seconds for the shipped modules. */
+const BROTLI_QUALITY = 10;
+/** The first bytes of gzip data, in base64. */
+const GZIP_START = 'H4s';
+
+type Decompressed = { readonly text: string } | { readonly problem: string };
+
+/** The value of a module's `compressedCode`. Brotli has a dictionary, so it makes short texts smaller than gzip does. */
+export function compressCode(code: string): string {
+  return brotliCompressSync(code, { params: { [constants.BROTLI_PARAM_QUALITY]: BROTLI_QUALITY } }).toString('base64');
+}
+
+/** Reads the `compressedCode` of one document's modules, which share a limit on their size. */
+export class CodeDecompressor {
+  readonly #known = new Map<string, Decompressed>();
+  #room = MAX_MIB * 2 ** 20;
+
+  read(compressed: string): Decompressed {
+    const result = this.#known.get(compressed) ?? this.#decompress(compressed);
+    this.#known.set(compressed, result);
+    return result;
+  }
+
+  #decompress(compressed: string): Decompressed {
+    try {
+      const decompress = compressed.trimStart().startsWith(GZIP_START) ? gunzipSync : brotliDecompressSync;
+      const bytes = decompress(Buffer.from(compressed, 'base64'), { maxOutputLength: Math.max(this.#room, 1) });
+      this.#room -= bytes.length;
+      return { text: bytes.toString() };
+    } catch (error) {
+      if (systemErrorCode(error) !== 'ERR_BUFFER_TOO_LARGE')
+        return { problem: 'is not gzip data in base64, nor Brotli data; put the source into code instead' };
+      this.#room = 0;
+      return { problem: `makes the modules larger than ${MAX_MIB} MiB after decompression` };
+    }
+  }
+}
