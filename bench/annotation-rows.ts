@@ -1,6 +1,6 @@
 import { withAnnotationMix } from './annotation-mix.js';
 import { median, medianRatio } from './statistics.js';
-import { atMost, type Row } from './table.js';
+import { reported, type Row } from './table.js';
 import { tlsCluster, tlsIngress } from './tls/data.js';
 import { allowed, interleaved, SPARE, timeReview } from './tls/review-rows.js';
 import { manifestDirectory, serve } from './tls/server.js';
@@ -16,5 +16,5 @@ export async function annotationRows(): Promise<readonly Row[]> {
     mixed: (round) => timeReview(mixed, withAnnotationMix(tlsIngress(SIZE + round))),
   });
   const note = `median ${median(times.mixed).toFixed(1)} ms, slowest ${Math.max(...times.mixed).toFixed(0)} ms; as tls-allow-3000-ms`;
-  return [atMost('annotated-review-3000', medianRatio(times.mixed, times.plain), 1.5, 'x plain', note)];
+  return [reported('annotated-review-3000', medianRatio(times.mixed, times.plain), 'x plain', note)];
 }

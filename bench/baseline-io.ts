@@ -3,7 +3,13 @@ import { planMount } from '../src/render/output/output-io.js';
 import type { StoredObject } from '../src/store/canonical.js';
 import { type SafeText, safeText } from '../src/template/safe-text.js';
 import type { PlanPart, TemplateIo } from '../src/template/template-io.js';
-import type { PlainStore } from './baseline.js';
+
+/** The objects of one alias: plain Maps, made anew whenever the objects are. */
+export interface PlainStore {
+  readonly list: readonly StoredObject[];
+  readonly byIdentity: ReadonlyMap<string, StoredObject>;
+  readonly byPrefix: ReadonlyMap<string, readonly StoredObject[]>;
+}
 
 export interface Published {
   readonly rank: string;

@@ -7,14 +7,7 @@ import type { ObjectSnapshot } from '../src/store/snapshot.js';
 import { identityOf } from '../src/store/canonical.js';
 import { safeText } from '../src/template/safe-text.js';
 import type { TemplateHost } from '../src/template/template-host.js';
-import { BaselineIo, type Cells } from './baseline-io.js';
-
-/** The objects of one alias: plain Maps, made anew whenever the objects are. */
-export interface PlainStore {
-  readonly list: readonly StoredObject[];
-  readonly byIdentity: ReadonlyMap<string, StoredObject>;
-  readonly byPrefix: ReadonlyMap<string, readonly StoredObject[]>;
-}
+import { BaselineIo, type Cells, type PlainStore } from './baseline-io.js';
 
 export interface PlainFile {
   readonly name: string;

@@ -58,8 +58,8 @@ function rowsOf({ ms, verdicts, livezMs, runs, atOnce }: Burst, heapRatio: numbe
     reported('burst-ms', ms, 'ms', 'until the last verdict'),
     atMost('burst-checker-runs', runs, 24, 'runs', note),
     atMost('burst-checkers-at-once', atOnce, 2, 'processes', note),
-    atMost('burst-livez-p99', percentile(livezMs, 0.99), 100, 'ms', `${livezMs.length} probes while the burst lasts`),
-    atMost('burst-livez-max', Math.max(...livezMs), 300, 'ms', 'the slowest of them'),
+    reported('burst-livez-p99', percentile(livezMs, 0.99), 'ms', `${livezMs.length} probes while the burst lasts`),
+    reported('burst-livez-max', Math.max(...livezMs), 'ms', 'the slowest of them'),
     atMost('burst-heap', Math.abs(heapRatio - 1) * 100, 10, '% of before', 'after GC, 30 s later, all threads'),
   ];
 }

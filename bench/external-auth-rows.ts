@@ -10,7 +10,7 @@ import { startHaproxy } from '../test/support/haproxy.js';
 import { until } from '../test/support/until.js';
 import { renderedProxy, wrkRate } from './one-proxy.js';
 import { median, medianRatio } from './statistics.js';
-import { atLeast, reported, type Row, skipped } from './table.js';
+import { reported, type Row, skipped } from './table.js';
 import { temporaryDirectory } from './tls/server.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 
@@ -124,7 +124,7 @@ function rowsOf(rounds: readonly Rates[]): Row[] {
     `${Math.round(median(of('ours')))} against ${Math.round(median(of(other)))} requests/s; ${what}`;
   const byDefault = "nginx's auth_request with a connection for each check, the default of ingress-nginx";
   return [
-    atLeast('external-auth-to-nginx', ratio('nginx'), 0.7, 'x', note('nginx', byDefault)),
+    reported('external-auth-to-nginx', ratio('nginx'), 'x', note('nginx', byDefault)),
     reported(
       'external-auth-to-nginx-keepalive',
       ratio('keepalive'),

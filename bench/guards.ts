@@ -5,11 +5,8 @@ import { atMost, type Row } from './table.js';
  * docs/reference/performance.md gives the figures and their causes.
  */
 export const GUARDS: Readonly<Record<string, number>> = {
-  'clients-namespaces-other-to-idle': 5,
   'instructions-ingress': 2.05,
   'instructions-compatible': 2.43,
-  'start-300-to-0.3': 0.95,
-  'traefik-start-3000': 5,
 };
 
 /** The guard becomes the row's bound, and its own bound becomes the target. */

@@ -10,9 +10,10 @@ import { HttpStore } from '../src/store/http-store.js';
 import { createCompartment, lockdownThread } from '../src/template/compartment.js';
 import { compileAll } from '../src/template/compile-all.js';
 import { TemplateHost } from '../src/template/template-host.js';
+import { compared } from './comparison.js';
 import { reconcile, shippedConfig } from './engine.js';
-import { median, medianRatio, timed } from './statistics.js';
-import { atMost, reported, type Row } from './table.js';
+import { median, timed } from './statistics.js';
+import { reported, type Row } from './table.js';
 
 const ORIGIN = 'https://lists.test';
 const ROUNDS = 60;
@@ -36,7 +37,12 @@ export function httpRows(): Promise<readonly Row[]> {
     reported('http-replay-1-ms', median(one ?? []), 'ms', note),
     reported('http-replay-100-ms', median(hundred ?? []), 'ms', note),
     reported('http-replay-1000-ms', median(thousand ?? []), 'ms', note),
-    atMost('http-replay-beside-1000', medianRatio(beside, one ?? []), 3, 'x', 'one URL replayed beside 999 of others'),
+    compared(
+      'http-replay-beside-1000',
+      { ours: beside, theirs: one ?? [], unit: 'ms' },
+      { atMost: 3 },
+      'one URL replayed beside 999 of others',
+    ),
   ]);
 }
 

@@ -1,20 +1,34 @@
 import { fork } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../src/util/system-error.js';
+import { withRepeat } from './comparison.js';
 import { withGuard } from './guards.js';
+import { chartOf } from './headline/chart.js';
 import { inNetworkNamespace } from './network-namespace.js';
-import { SUITES, type Suite } from './suites.js';
+import { SUITES } from './suites/all.js';
+import { DEFAULT_SUITES } from './suites/default.js';
+import { LONG_SUITES } from './suites/long.js';
+import { REPORT_SUITES } from './suites/reports.js';
+import type { Suite } from './suites/suite.js';
 import { crashed, isCrashed, isFailed, type Row, skipped, tableOf } from './table.js';
 
-const HELP = `usage: npm run bench -- [--json] [--only NAME] [--report-only]
+const HELP = `usage: npm run bench -- [--json] [--long | --only NAME] [--chart FILE] [--report-only]
 
   --json         print a JSON list of rows {name, value, unit, bound, ok, note} and nothing else;
                  a row that did not run has ok: null and skipped: true, and a row with a separate target has target and meetsTarget
-  --only NAME    measure and print one row, or one suite: ${Object.keys(SUITES).join(', ')}
+  --long         run the long suites instead of the default ones
+  --only NAME    measure and print one row, or one suite
+  --chart FILE   draw the comparison with Traefik into an SVG file; it needs the default suites
   --report-only  exit with 0 whatever the bounds say
   --list         print the names of all rows
 
+Default suites: ${Object.keys(DEFAULT_SUITES).join(', ')}
+Long suites: ${Object.keys(LONG_SUITES).join(', ')}
+On request: ${Object.keys(REPORT_SUITES).join(', ')}
+
+A row with an interval misses its bound only if the whole interval does, and does so again when its suite is repeated.
 Exit code: 0 when every row keeps its bound, 1 when one misses it, 2 when a suite crashed.
 The suites after a crashed one still run. With RENDERGATE_NO_SKIPS=1, a row that cannot run gives 2 as well.
 `;
@@ -22,6 +36,8 @@ The suites after a crashed one still run. With RENDERGATE_NO_SKIPS=1, a row that
 interface Options {
   readonly json: boolean;
   readonly only: string | undefined;
+  readonly long: boolean;
+  readonly chart: string | undefined;
   readonly reportOnly: boolean;
 }
 
@@ -32,16 +48,19 @@ async function main(): Promise<number> {
   const suites = Object.entries(SUITES).filter(([name, suite]) => isWanted(name, suite, options));
   for (const [name, suite] of suites) {
     if (!options.json) process.stderr.write(`bench: ${suite.rows.join(', ')} ...\n`);
-    const measured = await runSuite(name, suite).then(
+    const started = performance.now();
+    const measured = await withRepeat(() => runSuite(name, suite)).then(
       (sent) => sent.map(withGuard),
       (error: unknown) => suite.rows.map((row) => crashed(row, messageOf(error))),
     );
-    if (!options.json && suites.length > 1) process.stderr.write(`${tableOf(measured)}\n`);
+    const seconds = Math.round((performance.now() - started) / 1000);
+    if (!options.json && suites.length > 1) process.stderr.write(`${tableOf(measured)}${name} took ${seconds} s\n\n`);
     rows.push(...measured);
   }
   const shown = rows.filter((row) => options.only === undefined || options.only in SUITES || row.name === options.only);
   process.stdout.write(options.json ? `${JSON.stringify(shown, undefined, 2)}\n` : tableOf(shown));
   if (rows.some(isCrashed)) return 2;
+  if (options.chart !== undefined) writeFileSync(options.chart, chartOf(rows));
   if (process.env['RENDERGATE_NO_SKIPS'] === '1' && shown.some((row) => row.skipped)) return 2;
   return options.reportOnly || !shown.some(isFailed) ? 0 : 1;
 }
@@ -50,14 +69,24 @@ function readOptions(): Options | number {
   const flag = { type: 'boolean', default: false } as const;
   try {
     const { values } = parseArgs({
-      options: { json: flag, only: { type: 'string' }, 'report-only': flag, list: flag, help: { ...flag, short: 'h' } },
+      options: {
+        json: flag,
+        long: flag,
+        only: { type: 'string' },
+        chart: { type: 'string' },
+        'report-only': flag,
+        list: flag,
+        help: { ...flag, short: 'h' },
+      },
     });
     const names = Object.values(SUITES).flatMap((suite) => suite.rows);
     if (values.help) return printed(HELP);
     if (values.list) return printed(`${names.join('\n')}\n`);
     if (values.only !== undefined && ![...names, ...Object.keys(SUITES)].includes(values.only))
       return misused(`there is no row "${values.only}"; see --list`);
-    return { json: values.json, only: values.only, reportOnly: values['report-only'] };
+    const { json, long, only, chart } = values;
+    if ([long, only, chart].filter(Boolean).length > 1) return misused('use only one of --long, --only and --chart');
+    return { json, long, only, chart, reportOnly: values['report-only'] };
   } catch (error) {
     return misused(error instanceof Error ? error.message : String(error));
   }
@@ -73,8 +102,9 @@ function misused(reason: string): number {
   return 2;
 }
 
-function isWanted(name: string, suite: Suite, { only }: Options): boolean {
-  return only === undefined ? !suite.optional : only === name || suite.rows.includes(only);
+function isWanted(name: string, suite: Suite, { only, long }: Options): boolean {
+  if (only === undefined) return name in (long ? LONG_SUITES : DEFAULT_SUITES);
+  return only === name || suite.rows.includes(only);
 }
 
 /** Rejects when the process ends without having sent its rows. */

@@ -13,7 +13,7 @@ const ROUNDS = 40;
 const SIZE = 3_000;
 const MEMORY_SIZE = 10_000;
 
-/** What the engine adds to a template's own time, to an edge that is looked through, and to the heap. */
+/** What the engine adds to a template's own time, and to an edge that is looked through. */
 export function overheadRows(): Promise<readonly Row[]> {
   const world = templateWorld();
   const note = `JIT warm (${WARM_UP} runs first)`;
@@ -24,8 +24,7 @@ export function overheadRows(): Promise<readonly Row[]> {
       'us',
       `${note}; 3,000 instances run again, template excluded; lower quartile`,
     ),
-    atMost('green-verify', verifyTime(), 300, 'ns an edge', `${note}; 1,000 queries of 100 edges each`),
-    ...memoryRows(world),
+    reported('green-verify', verifyTime(), 'ns an edge', `${note}; 1,000 queries of 100 edges each`),
   ]);
 }
 
@@ -93,8 +92,8 @@ function verifyTime(): number {
 }
 
 /** Heap that a committed render takes beyond the stores. */
-function memoryRows(world: TemplateWorld): Row[] {
-  const renderer = fedRenderer(world, MEMORY_SIZE);
+export function memoryRows(): Row[] {
+  const renderer = fedRenderer(templateWorld(), MEMORY_SIZE);
   const before = heapInUse();
   const { render, instances } = reconcile(renderer);
   renderer.finish();

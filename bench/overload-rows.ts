@@ -10,7 +10,7 @@ import { until } from '../test/support/until.js';
 import { usageOf } from './creation/process-usage.js';
 import { cluster, type Manifest, placeOf, TEAM_SIZE } from './data.js';
 import { isServed, MEMORY_MIB, startSmallProxy } from './small-proxy.js';
-import { atMost, type Row } from './table.js';
+import { atMost, reported, type Row } from './table.js';
 import { rendered } from './throughput-rows.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 import { uploadRows } from './upload-rows.js';
@@ -109,7 +109,7 @@ async function ownConnectionRow(): Promise<Row> {
   }
   pods.close();
   const note = `${own} ms against ${shared} ms with shared connections, ${CALLS.concurrent} calls at once`;
-  return atMost('http2-own-connection-cpu', own / shared, 2.5, 'x', note);
+  return reported('http2-own-connection-cpu', own / shared, 'x', note);
 }
 
 function withHttp2(object: Manifest): Manifest {

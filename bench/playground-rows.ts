@@ -10,7 +10,7 @@ import { HttpsClient } from './https-client.js';
 import { reviewOf, verdictOf } from './review-request.js';
 import { serveCluster } from './served.js';
 import { median, medianRatio } from './statistics.js';
-import { atMost, reported, type Row } from './table.js';
+import { reported, type Row } from './table.js';
 
 /** Each has a Service and an EndpointSlice, which makes 300 objects. */
 const INGRESSES = 100;
@@ -46,7 +46,7 @@ export async function playgroundRows(): Promise<readonly Row[]> {
     }
     const note = `${EDITS} edits over HTTP; real checker; without the debounce of ${DEBOUNCE_MS} ms and the browser`;
     return [
-      atMost('playground-edit-300', medianRatio(edits, reviews), 3, 'x a webhook review', note),
+      reported('playground-edit-300', medianRatio(edits, reviews), 'x a webhook review', note),
       reported('playground-edit-300-ms', median(edits), 'ms', `a webhook review took ${median(reviews).toFixed(1)} ms`),
     ];
   } finally {

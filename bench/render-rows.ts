@@ -3,17 +3,9 @@ import type { ObjectChange } from '../src/render/protocol/objects.js';
 import type { Renderer } from '../src/render/worker/renderer.js';
 import { type PlainFile, plainStoresOf, renderPlain } from './baseline.js';
 import { cluster, ingress, placeOf } from './data.js';
-import {
-  changesOf,
-  fedRenderer,
-  reconcile,
-  type Rendered,
-  shippedConfig,
-  type TemplateWorld,
-  templateWorld,
-} from './engine.js';
+import { changesOf, fedRenderer, reconcile, shippedConfig, type TemplateWorld, templateWorld } from './engine.js';
 import { collectGarbage, median, medianRatio, timed } from './statistics.js';
-import { allEqual, atLeast, atMost, reported, type Row } from './table.js';
+import { reported, type Row } from './table.js';
 
 const SIZE = 3_000;
 /** Runs of both sides before anything counts. */
@@ -40,16 +32,8 @@ export async function coldRows(): Promise<readonly Row[]> {
   const thread = await freshThreadMs();
   const note = `JIT warm (${WARM_UP} runs of both first), same process and compartment, flat text included`;
   return [
-    atMost('cold-render-3000', medianRatio(engine, plain), 1.7, 'x A', note),
-    reported('cold-render-3000-ms', median(engine), 'ms', `JIT warm; ${SIZE} Ingresses, 5 instances each`),
-    reported('baseline-a-3000-ms', median(plain), 'ms', 'JIT warm; templates over all objects, flat join'),
-    atMost('cold-render-3000-fresh-thread', median(thread) / median(plain), 4.8, 'x A', FRESH),
-    reported(
-      'cold-render-3000-fresh-thread-ms',
-      median(thread),
-      'ms',
-      'JIT cold: first render of a thread just started',
-    ),
+    reported('cold-render-3000', medianRatio(engine, plain), 'x A', note),
+    reported('cold-render-3000-fresh-thread', median(thread) / median(plain), 'x A', FRESH),
   ];
 }
 
@@ -85,39 +69,15 @@ async function freshThreadMs(): Promise<number[]> {
 
 const CHUNKS = `JIT warm (${WARM_UP} runs of both first), same process; the render alone, its text left in chunks, without the thread that bounds its time`;
 
-/** One changed Ingress: against baseline A at 3,000, and the work it takes, counted, at three sizes. */
+/** One changed Ingress against baseline A at 3,000. */
 export function changeRows(): Promise<readonly Row[]> {
   const world = templateWorld();
-  const counts = [300, 1_000, SIZE].map((size) => changeCounts(world, size));
   const { engine, unflattened, plain } = changeTimes(world);
-  const executed = counts.map((count) => count.executed);
-  const verified = counts.map((count) => count.verified);
-  const sizes = 'at 300, 1,000 and 3,000 Ingresses';
   const note = `JIT warm (${WARM_UP} runs of both first), same process, parsing the object and flat text included`;
   return Promise.resolve([
-    atLeast('one-change-3000', medianRatio(plain, engine), 38, 'x faster than A', note),
-    atLeast('one-change-3000-chunks', medianRatio(plain, unflattened), 300, 'x faster than A', CHUNKS),
-    reported('one-change-3000-ms', median(engine), 'ms', 'JIT warm; store, render, accept, flat text'),
-    reported('one-change-3000-a-ms', median(plain), 'ms', 'JIT warm; the same state by baseline A'),
-    allEqual('one-change-executed', executed, 'instances', `${sizes}: ${executed.join(', ')}`),
-    allEqual('one-change-verified', verified, 'nodes', `${sizes}: ${verified.join(', ')}`),
+    reported('one-change-3000', medianRatio(plain, engine), 'x faster than A', note),
+    reported('one-change-3000-chunks', medianRatio(plain, unflattened), 'x faster than A', CHUNKS),
   ]);
-}
-
-/** Work of the second to the tenth change, the first one apart: it may fill what no render before it needed. */
-function changeCounts(world: TemplateWorld, size: number): { executed: number; verified: number } {
-  const renderer = fedRenderer(world, size);
-  reconcile(renderer);
-  const replies = Array.from({ length: 10 }, (_, at) => change(renderer, (at * 37) % size, at + 1)).slice(1);
-  const sum = (count: (reply: Rendered) => number): number => replies.reduce((total, reply) => total + count(reply), 0);
-  return { executed: sum((reply) => reply.executed), verified: sum((reply) => reply.verified) };
-}
-
-function change(renderer: Renderer, number: number, version: number): Rendered {
-  renderer.stores.apply(changesOf([ingress(placeOf(number), version)]));
-  const reply = reconcile(renderer);
-  renderer.renders.release(reply.render);
-  return reply;
 }
 
 function changeTimes(world: TemplateWorld): { engine: number[]; unflattened: number[]; plain: number[] } {

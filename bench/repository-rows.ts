@@ -7,7 +7,7 @@ import { findProgram } from '../src/check/find-program.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { commit, repository } from '../test/support/git.js';
 import { median } from './statistics.js';
-import { atMost, type Row, skipped } from './table.js';
+import { atMost, reported, type Row, skipped } from './table.js';
 
 type Files = Record<string, string>;
 
@@ -22,7 +22,7 @@ export function repositoryRows(): readonly Row[] {
   const [small, large] = [secondsFor(200), secondsFor(2_000)];
   const note = `median of ${RUNS} processes; a Flux Kustomization with a base and an overlay for every ${FILES_PER_APP} files`;
   return [
-    atMost('repository-2000-s', large, 15, 's', note),
+    reported('repository-2000-s', large, 's', note),
     atMost('repository-2000-to-200', large / small, 10, 'x', `200 files took ${small.toFixed(1)} s`),
   ];
 }

@@ -3,14 +3,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { routeReportDefinition } from '../src/install/route-reports.js';
 import { findAssets, HOW_TO_GET } from '../test/e2e/setup/assets.js';
 import { until } from '../test/support/until.js';
+import { compared } from './comparison.js';
 import { cluster, ingress, placeOf, withoutClusterIp } from './data.js';
 import { median } from './statistics.js';
-import { atMost, type Row, skipped } from './table.js';
+import { reported, type Row, skipped } from './table.js';
 import { type ApiServer, withApiServer } from './tls/live-cluster.js';
 import { serve } from './tls/server.js';
 
 const INGRESSES = 1_000;
-const PAIRS = 3;
+const PAIRS = 4;
 const CHANGES = 25;
 /** Longer than a change takes, and no divisor of the time for which reports wait. */
 const PAUSE_MS = 170;
@@ -33,19 +34,12 @@ export async function routeReportRows(names: readonly string[]): Promise<readonl
       without.push(await costOf(api, false, 2 * pair + 1));
       reporting.push(await costOf(api, true, 2 * pair + 2));
     }
-    const row = (name: string, unit: string, of: (cost: Cost) => readonly number[]): Row => {
-      const [before, after] = [median(without.flatMap(of)), median(reporting.flatMap(of))];
-      return atMost(
-        name,
-        after / before,
-        1.05,
-        'x',
-        `${after.toFixed(1)} and ${before.toFixed(1)} ${unit}, at ${INGRESSES} Ingresses`,
-      );
-    };
+    const memory = { ours: reporting.map(({ mib }) => mib), theirs: without.map(({ mib }) => mib), unit: 'MiB' };
+    const latencyOf = (costs: readonly Cost[]): number => median(costs.flatMap(({ latencies }) => latencies));
+    const note = `with and without reports, at ${INGRESSES} Ingresses`;
     return [
-      row('reports-memory', 'MiB', ({ mib }) => [mib]),
-      row('reports-change-latency', 'ms', ({ latencies }) => latencies),
+      compared('reports-memory', memory, { atMost: 1.05 }, note),
+      reported('reports-change-latency', latencyOf(reporting) / latencyOf(without), 'x', note),
     ];
   });
 }

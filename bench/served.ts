@@ -30,22 +30,6 @@ export async function serveCluster(
   return { ...(await ready(child)), resources, output, folder, ...controls(child, folder) };
 }
 
-/** The same on the cluster of a kubeconfig, with a checker that says yes at once. */
-export async function serveKube(kubeconfig: string): Promise<Served> {
-  const folder = scratch();
-  const output = join(folder, 'output');
-  const settings: ServerSettings = { kubeconfig, output, certs: join(folder, 'certs'), checker: 'yes' };
-  const child = start('server-process.js', JSON.stringify(settings));
-  return { ...(await ready(child)), resources: '', output, folder, ...controls(child, folder) };
-}
-
-/** Starts the bare echo. */
-export async function serveEcho(): Promise<Served> {
-  const folder = scratch();
-  const child = start('echo-process.js', join(folder, 'certs'));
-  return { ...(await ready(child)), resources: '', output: '', folder, ...controls(child, folder) };
-}
-
 /** Other users may enter: where this runs as root the checker is somebody else. */
 function scratch(): string {
   const folder = mkdtempSync(join(tmpdir(), 'rendergate-bench-'));

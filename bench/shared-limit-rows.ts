@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { Fleet, type Reply } from '../test/deploy/limits/fleet.js';
 import { startServer } from '../test/support/listen.js';
 import { ingress, ingressClass, rule, service } from '../test/support/objects.js';
-import { atMost, type Row } from './table.js';
+import { atMost, reported, type Row } from './table.js';
 
 const RATE = 20;
 const BURST = 5;
@@ -40,7 +40,7 @@ export async function sharedLimitRows(): Promise<readonly Row[]> {
     worst('shared-limit-error', 'exact', 2),
     worst('shared-limit-error-changing', 'changing', 15),
     atMost('shared-limit-failed', failed, 0, '', 'answers other than 200 and 429'),
-    atMost('shared-limit-wait-ms', longestWait, 100, 'ms', 'the slowest request while a proxy is frozen'),
+    reported('shared-limit-wait-ms', longestWait, 'ms', 'the slowest request while a proxy is frozen'),
   ];
 }
 

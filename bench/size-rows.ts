@@ -1,10 +1,11 @@
 import type { Renderer } from '../src/render/worker/renderer.js';
 import { Reviewer } from '../src/render/review/reviewer.js';
 import { RenderSession } from '../src/render/session/render-session.js';
+import { compared } from './comparison.js';
 import { ingress, placeOf } from './data.js';
 import { changesOf, fedRenderer, reconcile, type TemplateWorld, templateWorld } from './engine.js';
 import { type StateDifference, stateDifference } from './state-diff.js';
-import { collectGarbage, median, medianRatio, timed } from './statistics.js';
+import { collectGarbage, median, timed } from './statistics.js';
 import { allEqual, atMost, reported, type Row } from './table.js';
 
 const SIZES = [300, 1_000, 3_000] as const;
@@ -98,10 +99,10 @@ export function growthRows(): Promise<readonly Row[]> {
     timed(() => review(small, at)),
     timed(() => review(large, at)),
   ]).slice(WARM_UP * 5);
-  const times = [0, 1].map((side) => pairs.map((pair) => pair[side] ?? Number.NaN));
-  const ratio = medianRatio(times[1] ?? [], times[0] ?? []);
-  const note = `JIT warm; in the renderer's own thread, no checker; ${median(times[0] ?? []).toPrecision(3)} ms at 300`;
-  return Promise.resolve([...growthOf(works), atMost('overlay-review-30000-to-300', ratio, 1.6, 'x', note)]);
+  const [theirs = [], ours = []] = [0, 1].map((side) => pairs.map((pair) => pair[side] ?? Number.NaN));
+  const note = "JIT warm; in the renderer's own thread, no checker";
+  const time = compared('overlay-review-30000-to-300', { ours, theirs, unit: 'ms' }, { atMost: 1.6 }, note);
+  return Promise.resolve([...growthOf(works), time]);
 }
 
 type Work = StateDifference & { readonly executed: number; readonly verified: number; readonly edges: number };

@@ -3,9 +3,10 @@ import { findKey } from '../src/render/protocol/keys.js';
 import { PinnedBodies } from '../src/render/session/pinned-bodies.js';
 import { StoreSet } from '../src/render/worker/store-set.js';
 import { BodyCache } from '../src/store/body-cache.js';
+import { compared } from './comparison.js';
 import { shippedConfig } from './engine.js';
-import { collectGarbage, median, medianRatio, timed } from './statistics.js';
-import { atMost, reported, type Row } from './table.js';
+import { collectGarbage, timed } from './statistics.js';
+import { type Row } from './table.js';
 
 const PINS = 10_000;
 const ROUNDS = 21;
@@ -24,10 +25,9 @@ export function storeRows(): Promise<readonly Row[]> {
     else times.push([timed(few), timed(many)]);
   }
   const [small, large] = [times.map(([one]) => one), times.map(([, other]) => other)];
-  const note = 'JIT warm; every body read before, one found after each pin';
+  const note = `JIT warm; ${PINS} pins; every body read before, one found after each pin`;
   return Promise.resolve([
-    atMost('pin-on-demand-30000-to-300', medianRatio(large, small), 2, 'x', note),
-    reported('pin-on-demand-30000-us', (median(large) * 1_000) / PINS, 'us', note),
+    compared('pin-on-demand-30000-to-300', { ours: large, theirs: small, unit: 'ms' }, { atMost: 2 }, note),
   ]);
 }
 

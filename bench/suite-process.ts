@@ -1,4 +1,4 @@
-import { SUITES } from './suites.js';
+import { SUITES } from './suites/all.js';
 
 /** Entry of the process that one suite runs in: `node suite-process.js NAME`; its rows go to the parent. */
 const suite = SUITES[process.argv[2] ?? ''];

@@ -1,3 +1,9 @@
+export interface Medians {
+  readonly ours: number;
+  readonly theirs: number;
+  readonly unit: string;
+}
+
 /** One figure. `bound` is what it has to keep (`<= 2`), null where it is only reported; then `ok` is true. */
 export interface Row {
   readonly name: string;
@@ -11,6 +17,11 @@ export interface Row {
   /** What the figure should reach, if `bound` only guards today's. */
   readonly target?: string;
   readonly meetsTarget?: boolean;
+  /** For a ratio of pairs: its confidence interval, which shows the noise of this run. */
+  readonly interval?: readonly [low: number, high: number];
+  readonly medians?: Medians;
+  /** The other program that a ratio refers to, with its version. */
+  readonly peer?: string;
   /** State of the JIT, what stands in which process, and what was measured beside it. */
   readonly note: string;
 }
@@ -59,7 +70,7 @@ function verdictOf(row: Row): string {
   return ok ? 'ok' : 'FAILED';
 }
 
-function rounded(value: number): number {
+export function rounded(value: number): number {
   return Number(value.toPrecision(4));
 }
 
@@ -68,14 +79,15 @@ export function tableOf(rows: readonly Row[]): string {
   const cells = rows.map((row) => [
     row.name,
     String(row.value ?? '-'),
-    row.unit,
+    row.peer === undefined ? row.unit : `${row.unit} ${row.peer}`,
+    row.interval?.map((end) => end.toPrecision(3)).join(' to ') ?? '',
     row.bound ?? '',
     verdictOf(row),
     row.target === undefined ? '' : `${row.target}, ${row.meetsTarget ? 'met' : 'missed'}`,
     row.note,
   ]);
-  const all = [['name', 'value', 'unit', 'bound', 'ok', 'target', 'note'], ...cells];
-  const widths = [0, 1, 2, 3, 4, 5].map((column) => Math.max(...all.map((line) => line[column]?.length ?? 0)));
+  const all = [['name', 'value', 'unit', 'interval', 'bound', 'ok', 'target', 'note'], ...cells];
+  const widths = [0, 1, 2, 3, 4, 5, 6].map((column) => Math.max(...all.map((line) => line[column]?.length ?? 0)));
   const lines = all.map((line) =>
     line.map((cell, column) => (column === 1 ? cell.padStart(widths[1] ?? 0) : cell.padEnd(widths[column] ?? 0))),
   );

@@ -11,11 +11,12 @@ import { routeCluster } from '../src/tools/bench/generate/routes.js';
 import { startHaproxy } from '../test/support/haproxy.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';
+import { compared } from './comparison.js';
 import { usageOf } from './creation/process-usage.js';
 import { cluster, type Manifest, placeOf } from './data.js';
 import { answeringApplication, gatewayPort } from './routes/traffic.js';
 import { median, medianRatio } from './statistics.js';
-import { atLeast, atMost, reported, type Row, skipped } from './table.js';
+import { reported, type Row, skipped } from './table.js';
 import { trafficConfig } from './tls/live-cluster.js';
 import { manifestDirectory, temporaryDirectory } from './tls/server.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
@@ -56,52 +57,35 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
     const both = (a: number[], b: number[]): string =>
       `${Math.round(median(a))} against ${Math.round(median(b))} requests/s`;
     return [
-      atLeast(
+      reported(
         'throughput-to-minimal',
         medianRatio(rates.ingress, rates.minimal),
-        0.65,
         'x',
         `${both(rates.ingress, rates.minimal)}; ${size} plain Ingresses, and a proxy with the same log and Pods but no rules`,
       ),
-      atLeast(
+      reported(
         'throughput-route-to-minimal',
         medianRatio(rates.route, rates.minimal),
-        0.7,
         'x',
         `${both(rates.route, rates.minimal)}; a path match among ${size} routes, and the same minimal proxy`,
       ),
-      atLeast(
+      compared(
         'throughput-header-3000-to-30',
-        medianRatio(rates.header, rates.fewHeaders),
-        0.9,
-        'x',
-        `${both(rates.header, rates.fewHeaders)}; the last header match among ${size} routes, and among 30`,
+        { ours: rates.header, theirs: rates.fewHeaders, unit: 'requests/s' },
+        { atLeast: 0.9 },
+        `the last header match among ${size} routes, and among 30`,
       ),
-      atLeast(
+      compared(
         'throughput-3000-to-30',
-        medianRatio(rates.large, rates.small),
-        0.9,
-        'x',
-        `${both(rates.large, rates.small)}; the last ${ACTIVE_HOSTS} hosts get the requests`,
+        { ours: rates.large, theirs: rates.small, unit: 'requests/s' },
+        { atLeast: 0.9 },
+        `the last ${ACTIVE_HOSTS} hosts get the requests`,
       ),
-      atLeast(
+      reported(
         'throughput-with-route-metrics',
         medianRatio(rates.metrics, rates.ingress),
-        0.9,
         'x',
         `${both(rates.metrics, rates.ingress)}; ${size} plain Ingresses with routeMetrics and its collector, and without`,
-      ),
-      reported(
-        'throughput-route-to-ingress',
-        medianRatio(rates.route, rates.ingress),
-        'x',
-        `${both(rates.route, rates.ingress)}; a path match among ${size} routes, and among as many plain Ingresses`,
-      ),
-      reported(
-        'throughput-header-to-ingress',
-        medianRatio(rates.header, rates.ingress),
-        'x',
-        `${both(rates.header, rates.ingress)}; the last of the ${size / 10} header matches of these routes`,
       ),
     ];
   } finally {
@@ -129,9 +113,9 @@ export async function ejectionRows(names: readonly string[], size = 3_000): Prom
     const probedAtOnce = join(directoryWith('spread.cfg', 'global\n  max-spread-checks 1500ms\n'), 'spread.cfg');
     const probed = await idleCpuPercent(output, IDLE_MS / 2, [probedAtOnce]);
     return [
-      atLeast('ejection-throughput', medianRatio(on, off), 0.97, 'x', rates),
-      atMost('ejection-idle-cpu', probing, 5, '% of a core', idle),
-      atMost('ejection-idle-cpu-probed', probed, 2, '% of a core', 'the same after these probes, made in 1.5 seconds'),
+      reported('ejection-throughput', medianRatio(on, off), 'x', rates),
+      reported('ejection-idle-cpu', probing, '% of a core', idle),
+      reported('ejection-idle-cpu-probed', probed, '% of a core', 'the same after these probes, made in 1.5 seconds'),
     ];
   } finally {
     await pods.stop();

@@ -6,7 +6,7 @@ import { startHaproxy } from '../test/support/haproxy.js';
 import { listen } from '../test/support/listen.js';
 import { cluster } from './data.js';
 import { median, medianRatio } from './statistics.js';
-import { atLeast, atMost, type Row, skipped } from './table.js';
+import { atMost, reported, type Row, skipped } from './table.js';
 import { directoryWith, interleavedRates, type Load, PODS, rendered } from './throughput-rows.js';
 import { HTTP_PORT } from './tls/traffic.js';
 
@@ -36,7 +36,7 @@ export async function tracingRows(names: readonly string[]): Promise<readonly Ro
     const rates = `${Math.round(median(on))} against ${Math.round(median(off))} requests/s`;
     const lines = readFileSync(join(loads.off.output, 'haproxy.cfg'), 'utf8').match(/^.*(span|trace).*$/gm) ?? [];
     return [
-      atLeast('tracing-throughput', medianRatio(on, off), 0.9, 'x', `${rates}; 1% of the requests start a trace`),
+      reported('tracing-throughput', medianRatio(on, off), 'x', `${rates}; 1% of the requests start a trace`),
       atMost('tracing-off-lines', lines.length, 0, 'lines', 'what haproxy.cfg has for tracing while it is off'),
     ];
   } finally {

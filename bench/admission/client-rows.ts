@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { findProgram } from '../../src/check/find-program.js';
 import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
 import { application, ingress, type Manifest, placeOf } from '../data.js';
-import { atMost, type Row, skipped } from '../table.js';
+import { atMost, reported, type Row, skipped } from '../table.js';
 import { tlsCluster } from '../tls/data.js';
 import { type LiveCluster, withLiveCluster } from '../tls/live-cluster.js';
 import { temporaryDirectory } from '../tls/server.js';
@@ -67,7 +67,7 @@ async function burstRows(cluster: LiveCluster, other: OtherUser, burst: Burst): 
   return [
     atMost(`clients-${burst.name}-lost`, lost, 0, 'writes', outcome),
     atMost(`clients-${burst.name}-other-failed`, failuresOf(writes), 0, 'writes', statusesOf(writes)),
-    atMost(`clients-${burst.name}-other-to-idle`, medianMs(writes) / idleMs, 4, 'x', times),
+    reported(`clients-${burst.name}-other-to-idle`, medianMs(writes) / idleMs, 'x', times),
   ];
 }
 

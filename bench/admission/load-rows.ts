@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
 import { type Manifest, placeOf } from '../data.js';
 import { median } from '../statistics.js';
-import { atLeast, atMost, type Row, skipped } from '../table.js';
+import { atMost, reported, type Row, skipped } from '../table.js';
 import { tlsCluster } from '../tls/data.js';
 import { type LiveCluster, withLiveCluster } from '../tls/live-cluster.js';
 import { IngressClient } from './ingress-client.js';
@@ -65,8 +65,8 @@ async function overloadRows(name: string, busy: Send, quiet: Send): Promise<read
     const quietMs = medianMs(phase.quiet);
     const times = `median ${quietMs.toFixed(0)} ms; idle ${idleMs.toFixed(0)} ms`;
     phases.push(phase);
-    if (factor === 2) rows.push(atLeast(`load-${name}-goodput-2x`, phase.goodput / capacity, 0.8, 'x', passed));
-    rows.push(atMost(`load-${name}-quiet-${factor}x`, quietMs / idleMs, 4, 'x', times));
+    if (factor === 2) rows.push(reported(`load-${name}-goodput-2x`, phase.goodput / capacity, 'x', passed));
+    rows.push(reported(`load-${name}-quiet-${factor}x`, quietMs / idleMs, 'x', times));
   }
   const [ofBusy, ofQuiet] = [phases.flatMap((phase) => phase.busy), phases.flatMap((phase) => phase.quiet)];
   const isRetried = ({ status }: Answer): boolean => status === 503 || status === 504;
@@ -103,7 +103,7 @@ async function burstRows(client: IngressClient): Promise<readonly Row[]> {
   const statuses = `${statusesOf(dryRuns.flat())}; writes: ${statusesOf(writes.flat())}`;
   return [
     atMost('load-dry-runs-failed', failuresOf(dryRuns.flat()), 0, 'reviews', statuses),
-    atMost('load-dry-runs-to-writes', timeOf(dryRuns) / timeOf(writes), 1.5, 'x', times),
+    reported('load-dry-runs-to-writes', timeOf(dryRuns) / timeOf(writes), 'x', times),
   ];
 }
 

@@ -20,14 +20,19 @@ interface Answer {
   /** 0 if the request failed. */
   readonly status: number;
   readonly body?: string;
+  readonly cookie?: string | undefined;
   readonly certificateNames?: string | undefined;
 }
 
 const LOCAL_PROXY: ProxyAddress = { host: '127.0.0.1', http: HTTP_PORT, https: HTTPS_PORT };
-const POLL_MS = 10;
+export const POLL_MS = 10;
 
 export function range(from: number, count: number): number[] {
   return Array.from({ length: count }, (_, at) => from + at);
+}
+
+export function ingressWithAffinity(number: number, cookie: string): Manifest {
+  return tlsIngress(number, { 'rendergate.dev/affinity': 'cookie', 'rendergate.dev/session-cookie-name': cookie });
 }
 
 /** Everything except the Ingress. The Service has no selector, so no controller adds EndpointSlices. */
@@ -85,7 +90,8 @@ async function answerOf(request: ClientRequest): Promise<Answer> {
   try {
     const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
     const certificateNames = (response.socket as Partial<TLSSocket>).getPeerCertificate?.().subjectaltname;
-    return { status: response.statusCode ?? 0, body: await text(response), certificateNames };
+    const cookie = response.headers['set-cookie']?.[0];
+    return { status: response.statusCode ?? 0, body: await text(response), cookie, certificateNames };
   } catch {
     return { status: 0 };
   }

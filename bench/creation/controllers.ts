@@ -6,10 +6,10 @@ import { findProgram } from '../../src/check/find-program.js';
 import { findHaproxy } from '../../test/cases/checker-shim.js';
 import { cacheRoot } from '../../test/e2e/setup/assets.js';
 import { CLI } from '../../test/support/project.js';
-import { ingressClass } from '../data.js';
-import { type ApiServer, enableWebhook, type Rendergate, startRendergate } from '../tls/live-cluster.js';
+import { ingressClass, type Manifest } from '../data.js';
+import { type ApiServer, enableWebhook, startRendergate } from '../tls/live-cluster.js';
 import { HTTP_PORT, HTTPS_PORT } from '../tls/traffic.js';
-import { isServed } from './applications.js';
+import { dependencies, ingressWithAffinity, isServed } from './applications.js';
 import { untilIdle } from './process-usage.js';
 
 /** An Ingress controller that serves the cluster and is idle. */
@@ -17,17 +17,28 @@ export interface Controller {
   readonly pids: readonly number[];
   /** From the start of its first process until the last application answered. */
   readonly startMs: number;
+  /** So long after a change, the next one does not have to wait for a rate limit. */
+  readonly quietMs: number;
+  /** The application's object with the annotations that turn on cookie affinity. */
+  withAffinity(number: number, cookie: string): Manifest;
   reloads(): Promise<number>;
   stop(): Promise<void>;
 }
 
 const START_LIMIT_MS = 900_000;
+/** A little more than the default reload interval. */
+const QUIET_MS = 3_200;
 const TRAEFIK_PREFIX = join(cacheRoot(), 'traefik');
-export const NO_TRAEFIK = `needs Traefik on PATH, or: micromamba create -y -p ${TRAEFIK_PREFIX} -c conda-forge traefik=3.7`;
+export const NO_TRAEFIK = `needs Traefik on PATH, or: micromamba create -y -p ${TRAEFIK_PREFIX} -c conda-forge traefik`;
 
 export function findTraefik(): string | undefined {
   const found = findProgram('traefik', [process.env['PATH'], join(TRAEFIK_PREFIX, 'bin')].join(delimiter));
   return found.kind === 'found' ? found.path : undefined;
+}
+
+export function traefikVersion(program: string): string {
+  const printed = execFileSync(program, ['version'], { encoding: 'utf8' });
+  return /^Version:\s+v?(\S+)/m.exec(printed)?.[1] ?? 'of an unknown version';
 }
 
 /** Undefined if the HAProxy on PATH can add backends at run time. */
@@ -39,44 +50,27 @@ export function whyNoDynamicBackends(): string | undefined {
 }
 
 /** @param cli The built program, by default that of this checkout. */
-export async function runRendergate(api: ApiServer, last: number, cli?: string): Promise<Controller> {
-  const { server, haproxy, startMs, stop } = await startServing(api, last, cli);
+export async function runRendergate(api: ApiServer, last: number, cli: string = CLI): Promise<Controller> {
+  await api.store.create([ingressClass()]);
+  const started = performance.now();
+  const { server, haproxy } = await startRendergate(api, { cli });
+  const startMs = await msUntilServed(last, started);
   const disableWebhook = await enableWebhook(api, server);
   const pids = [server.pid, haproxy.pid];
   await untilIdle(pids);
   return {
     pids,
     startMs,
+    quietMs: QUIET_MS,
+    withAffinity: ingressWithAffinity,
     reloads: async () => (await haproxy.state()).reloads,
-    stop: () => {
+    stop: async () => {
       disableWebhook();
-      return stop();
+      await server.stop();
+      await haproxy.stop();
+      await api.store.remove(ingressClass());
     },
   };
-}
-
-/** The `startMs` of a rendergate that is stopped at once. */
-export async function timeStart(api: ApiServer, last: number, cli?: string): Promise<number> {
-  const { startMs, stop } = await startServing(api, last, cli);
-  await stop();
-  return startMs;
-}
-
-async function startServing(
-  api: ApiServer,
-  last: number,
-  cli: string = CLI,
-): Promise<Rendergate & { readonly startMs: number; readonly stop: () => Promise<void> }> {
-  await api.store.create([ingressClass()]);
-  const started = performance.now();
-  const running = await startRendergate(api, { cli });
-  const startMs = await msUntilServed(last, started);
-  const stop = async (): Promise<void> => {
-    await running.server.stop();
-    await running.haproxy.stop();
-    await api.store.remove(ingressClass());
-  };
-  return { ...running, startMs, stop };
 }
 
 export async function runTraefik({ plane, store }: ApiServer, last: number, program: string): Promise<Controller> {
@@ -104,7 +98,17 @@ export async function runTraefik({ plane, store }: ApiServer, last: number, prog
     await ended;
     await store.remove(ingressClass());
   };
-  return { pids, startMs, stop, reloads: () => Promise.resolve(0) };
+  return { pids, startMs, stop, quietMs: 0, withAffinity: stickyService, reloads: () => Promise.resolve(0) };
+}
+
+/** Traefik reads these annotations from the Service. */
+function stickyService(number: number, cookie: string): Manifest {
+  const [service] = dependencies(number) as [{ readonly metadata: Manifest }];
+  const annotations = {
+    'traefik.ingress.kubernetes.io/service.sticky.cookie': 'true',
+    'traefik.ingress.kubernetes.io/service.sticky.cookie.name': cookie,
+  };
+  return { ...service, metadata: { ...service.metadata, annotations } };
 }
 
 async function msUntilServed(number: number, started: number): Promise<number> {

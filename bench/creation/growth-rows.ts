@@ -1,6 +1,6 @@
 import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
-import { median } from '../statistics.js';
-import { atMost, type Row, skipped } from '../table.js';
+import { compared } from '../comparison.js';
+import { type Row, skipped } from '../table.js';
 import { withApiServer } from '../tls/live-cluster.js';
 import { inTurn, timeCreate, timeDelete } from './applications.js';
 import { runRendergate, whyNoDynamicBackends } from './controllers.js';
@@ -16,19 +16,18 @@ export async function creationGrowthRows(small = 300, large = 10_000): Promise<r
   if (tooOld !== undefined) return [skipped(NAME, tooOld)];
   return withApiServer(assets, async (api) => {
     const cluster = new GrowingCluster(api.store);
-    const createMsAt = async (size: number): Promise<number> => {
+    const createMsAt = async (size: number): Promise<number[]> => {
       const spare = await cluster.growTo(size, SAMPLES);
       const controller = await runRendergate(api, size - 1);
       try {
         const times = await inTurn(spare, (number) => timeCreate(api.store, number));
         await inTurn(spare, (number) => timeDelete(api.store, number));
-        return median(times);
+        return times;
       } finally {
         await controller.stop();
       }
     };
-    const [smallMs, largeMs] = [await createMsAt(small), await createMsAt(large)];
-    const note = `${largeMs.toFixed(0)} and ${smallMs.toFixed(0)} ms until the first 200 with its certificate, medians of ${SAMPLES}`;
-    return [atMost(NAME, largeMs / smallMs, 1.5, 'x', note)];
+    const [theirs, ours] = [await createMsAt(small), await createMsAt(large)];
+    return [compared(NAME, { ours, theirs, unit: 'ms' }, { atMost: 1.5 }, 'until the first 200 with its certificate')];
   });
 }

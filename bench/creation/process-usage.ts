@@ -17,7 +17,7 @@ interface Process {
 }
 
 const TICK_MS = 10;
-const IDLE_WINDOW_MS = 3_000;
+const IDLE_WINDOW_MS = 1_000;
 const IDLE_CPU_SHARE = 0.1;
 
 /** Of these processes and their descendants. `own` leaves out running checkers, which have process groups of their own. */

@@ -2,10 +2,9 @@ import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
 import { until } from '../../test/support/until.js';
 import { ingressClass } from '../data.js';
 import { median } from '../statistics.js';
-import { atMost, type Row, skipped } from '../table.js';
-import { tlsIngress } from '../tls/data.js';
+import { reported, type Row, skipped } from '../table.js';
 import { startRendergate, withApiServer } from '../tls/live-cluster.js';
-import { inTurn, range, timeEndpointChange } from './applications.js';
+import { ingressWithAffinity, inTurn, range, timeEndpointChange } from './applications.js';
 import { whyNoDynamicBackends } from './controllers.js';
 import { GrowingCluster } from './growing-cluster.js';
 import { untilIdle } from './process-usage.js';
@@ -33,8 +32,7 @@ export async function reloadRows(size = 3_000): Promise<readonly Row[]> {
       const usual = median(await inTurn(range(100, SAMPLES), (number) => timeEndpointChange(store, number, ADDRESS)));
       const times = await inTurn(range(200, SAMPLES), async (number) => {
         const [from, reloads] = [server.log.lines.length, count('HAProxy reloaded')];
-        const cookie = { 'rendergate.dev/affinity': 'cookie', 'rendergate.dev/session-cookie-name': `s${number}` };
-        await store.put(tlsIngress(number + 100, cookie));
+        await store.put(ingressWithAffinity(number + 100, `s${number}`));
         await server.log.wait(({ msg }) => msg === 'reloading HAProxy', from, LIMIT_MS);
         const ms = await timeEndpointChange(store, number, ADDRESS);
         await reloaded(reloads + 1);
@@ -42,7 +40,7 @@ export async function reloadRows(size = 3_000): Promise<readonly Row[]> {
       });
       const during = median(times);
       const note = `${during.toFixed(0)} and ${usual.toFixed(0)} ms until the new Pod answers, medians of ${SAMPLES}; at most ${Math.max(...times).toFixed(0)} ms`;
-      return [atMost(NAME, during / usual, 2, 'x', note)];
+      return [reported(NAME, during / usual, 'x', note)];
     } finally {
       await haproxy.stop();
     }

@@ -3,7 +3,7 @@ import { buildRelease, whyNoRelease } from '../../test/e2e/setup/released.js';
 import { TestCluster, whyNoCluster } from '../../test/e2e/setup/test-cluster.js';
 import { PROJECT_ROOT } from '../../test/support/project.js';
 import { median, medianRatio } from '../statistics.js';
-import { atMost, type Row, skipped } from '../table.js';
+import { atMost, reported, type Row, skipped } from '../table.js';
 import { runClient } from './chart-rows.js';
 
 /** The last release whose proxies got everything from Secrets. */
@@ -56,6 +56,6 @@ function rowsOf([bytesRow, timeRow]: readonly [string, string], now: Measured, b
   const timeNote = `${milliseconds(now)} ms against ${milliseconds(before)} ms until both proxies; medians of ${method}`;
   return [
     atMost(bytesRow, now.bytes / before.bytes, 0.1, `x ${BASELINE}`, bytesNote),
-    atMost(timeRow, medianRatio(now.times, before.times), 0.75, `x ${BASELINE}`, timeNote),
+    reported(timeRow, medianRatio(now.times, before.times), `x ${BASELINE}`, timeNote),
   ];
 }

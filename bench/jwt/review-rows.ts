@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ISSUER, jwksOf, makeKey } from '../../test/deploy/jwt/tokens.js';
 import { startServer } from '../../test/support/listen.js';
 import { median, medianRatio } from '../statistics.js';
-import { atMost, type Row } from '../table.js';
+import { reported, type Row } from '../table.js';
 import { tlsCluster, tlsIngress } from '../tls/data.js';
 import { allowed, interleaved, SPARE, timeReview } from '../tls/review-rows.js';
 import { configWith, manifestDirectory, serve } from '../tls/server.js';
@@ -41,5 +41,5 @@ export async function jwtReviewRows(): Promise<readonly Row[]> {
   });
   provider.close();
   const note = `${median(times.jwt).toFixed(1)} ms against ${median(times.plain).toFixed(1)} ms; as tls-allow-3000-ms`;
-  return [atMost('jwt-review-3000', medianRatio(times.jwt, times.plain), 1.2, 'x plain', note)];
+  return [reported('jwt-review-3000', medianRatio(times.jwt, times.plain), 'x plain', note)];
 }

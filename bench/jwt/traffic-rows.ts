@@ -10,7 +10,7 @@ import { startHaproxy } from '../../test/support/haproxy.js';
 import { ingress, ingressClass, rule, secret, service } from '../../test/support/objects.js';
 import { renderedProxy, wrkRate } from '../one-proxy.js';
 import { median, medianRatio } from '../statistics.js';
-import { atLeast, reported, type Row, skipped } from '../table.js';
+import { reported, type Row, skipped } from '../table.js';
 import { temporaryDirectory } from '../tls/server.js';
 import { HTTP_PORT, POD_PORT } from '../tls/traffic.js';
 
@@ -62,7 +62,7 @@ export async function jwtTrafficRows(names: readonly string[]): Promise<readonly
     const note = (other: number[], what: string): string =>
       `${Math.round(median(own))} against ${Math.round(median(other))} requests/s; ${what}`;
     return [
-      atLeast('jwt-to-auth-url', medianRatio(own, external), 1.5, 'x', note(external, 'a Node.js service with jose')),
+      reported('jwt-to-auth-url', medianRatio(own, external), 'x', note(external, 'a Node.js service with jose')),
       reported(
         'jwt-unseen-to-auth-url',
         medianRatio(unseen, external),

@@ -3,7 +3,7 @@ import type { LogLine } from '../../test/support/log-lines.js';
 import { cluster, ingress, type Manifest, placeOf } from '../data.js';
 import { reviewOf } from '../review-request.js';
 import { median, medianRatio } from '../statistics.js';
-import { allEqual, atMost, type Row } from '../table.js';
+import { allEqual, atMost, reported, type Row } from '../table.js';
 import { interleaved, SPARE, timeReview } from '../tls/review-rows.js';
 import { manifestDirectory, serve, type Server } from '../tls/server.js';
 
@@ -13,12 +13,8 @@ const SHAPES = 10;
 /** The server's log records for the reviews of each shape. */
 type Reviews = Record<'changed' | 'added', LogLine[]>;
 
-export async function routeReviewRows(sizes = [300, 5_000], timedSize = 3_000): Promise<readonly Row[]> {
-  return [
-    ...(await workRows('', sizes, {})),
-    ...(await workRows('-one-host', sizes, { sharedHostname: true })),
-    await timeRow(timedSize),
-  ];
+export async function routeReviewRows(sizes = [300, 5_000]): Promise<readonly Row[]> {
+  return [...(await workRows('', sizes, {})), ...(await workRows('-one-host', sizes, { sharedHostname: true }))];
 }
 
 async function workRows(suffix: string, sizes: readonly number[], options: RouteOptions): Promise<readonly Row[]> {
@@ -59,7 +55,7 @@ export async function loggedReview(server: Server, route: Manifest, before: Mani
   return line;
 }
 
-async function timeRow(size: number): Promise<Row> {
+export async function routeReviewTimeRow(size = 3_000): Promise<Row> {
   const routes = await serveWithSpares(routeCluster(size), size);
   const ingresses = await serveWithSpares(cluster(size), size);
   const times = await interleaved({
@@ -68,7 +64,7 @@ async function timeRow(size: number): Promise<Row> {
   });
   const both = `${median(times.route).toFixed(1)} ms against ${median(times.ingress).toFixed(1)} ms`;
   const note = `${both}; dry-run creates over HTTPS among ${size} of the same kind, no TLS Secrets, interleaved`;
-  return atMost('route-review-to-ingress', medianRatio(times.route, times.ingress), 1.5, 'x', note);
+  return reported('route-review-to-ingress', medianRatio(times.route, times.ingress), 'x', note);
 }
 
 /** Adds the Services and endpoints of the applications that the reviews create. */

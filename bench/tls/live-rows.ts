@@ -29,19 +29,16 @@ async function churnRows(cluster: LiveCluster): Promise<readonly Row[]> {
   const sockets = await Promise.all(UNRELATED.map(openWebSocket));
   const stop = new AbortController();
   const traffic = sendTraffic(CHANGING, stop.signal);
-  const times: number[] = [];
   for (let change = 0; change < ENDPOINT_CHANGES; change++) {
     const number = CHANGING[change % CHANGING.length] ?? 0;
-    times.push(await replaceEndpoint(cluster, number, `10.200.${change >> 7}.${(change % 128) + 1}`));
+    await replaceEndpoint(cluster, number, `10.200.${change >> 7}.${(change % 128) + 1}`);
     if (change % (ENDPOINT_CHANGES / RENEWALS) === 0) await renew(cluster, number);
   }
   stop.abort();
   const { sent, failed } = await traffic;
   const { reloads } = await cluster.haproxy.state();
   const churn = `${ENDPOINT_CHANGES} endpoint changes and ${RENEWALS} renewals, each seen by a client`;
-  const method = `from the write to the new Pod's first response, median; p99 ${percentile(times, 0.99).toFixed(0)} ms`;
   return [
-    reported('live-endpoint-ms', median(times), 'ms', method),
     atMost('live-reloads', reloads - before.reloads, 0, 'reloads', churn),
     atMost('live-failed-requests', failed, 0, 'requests', `of ${sent} to the changing applications`),
     atMost(

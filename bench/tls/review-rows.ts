@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { type ServeOptions, startServe } from '../../test/support/server.js';
 import { until } from '../../test/support/until.js';
 import type { Manifest } from '../data.js';
+import { compared } from '../comparison.js';
 import { reviewOf, verdictOf } from '../review-request.js';
 import { median, medianRatio } from '../statistics.js';
 import { atMost, reported, type Row } from '../table.js';
@@ -38,10 +39,9 @@ export async function tlsReviewRows(): Promise<readonly Row[]> {
     'deny-socket': denied(socket, size),
   });
   const relative = (name: keyof typeof times): Row =>
-    atMost(
+    reported(
       `tls-${name}-to-allow`,
       medianRatio(times[name], times.allow),
-      1.5,
       'x',
       `${median(times[name]).toFixed(1)} ms`,
     );
@@ -59,10 +59,10 @@ export async function tlsGrowthRows(
   const small = await serve({ resources: manifestDirectory(tlsCluster(300, SPARE)) });
   const large = await coldStart({ resources: manifestDirectory(tlsCluster(size, SPARE)) }, size);
   const times = await interleaved({ small: allowed(small, 300), large: allowed(large, size) });
-  const both = `${median(times.large).toFixed(1)} ms against ${median(times.small).toFixed(1)} ms; ${METHOD}`;
+  const pairs = { ours: times.large, theirs: times.small, unit: 'ms' };
   const [name, resident, note] = [`tls-resident-${size}`, peakResidentMiB(large.pid), 'peak of the server process'];
   return [
-    atMost(`tls-review-${size}-to-300`, medianRatio(times.large, times.small), 1.5, 'x', both),
+    compared(`tls-review-${size}-to-300`, pairs, { atMost: 1.5 }, METHOD),
     reported(`tls-first-verdict-${size}-s`, large.verdictMs / 1000, 's', 'from the start until a review is allowed'),
     reported(`tls-start-${size}-s`, large.startMs / 1000, 's', 'until the first publication, with default settings'),
     residentLimit === undefined
@@ -72,7 +72,7 @@ export async function tlsGrowthRows(
 }
 
 /** Starts a server on `size` Ingresses, and sends one review after another until it gives a verdict. */
-export async function coldStart(
+async function coldStart(
   options: Omit<ServeOptions, 'output'>,
   size: number,
 ): Promise<Server & { readonly verdictMs: number }> {

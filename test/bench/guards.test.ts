@@ -1,26 +1,26 @@
 import { expect, it } from '@jest/globals';
 import { GUARDS, withGuard } from '../../bench/guards.js';
-import { SUITES } from '../../bench/suites.js';
+import { SUITES } from '../../bench/suites/all.js';
 import { atMost, skipped, tableOf } from '../../bench/table.js';
 
-const start = (value) => withGuard(atMost('traefik-start-3000', value, 2, 'x', 'note'));
-const guard = GUARDS['traefik-start-3000'];
+const row = (value) => withGuard(atMost('instructions-ingress', value, 2, 'x', 'note'));
+const guard = GUARDS['instructions-ingress'];
 
 it('fails a row beyond its guard, and not for a missed target', () => {
-  const rows = [start(2), start(guard), start(guard + 1)];
+  const rows = [row(2), row(guard), row(guard + 1)];
   expect(rows.map(({ ok }) => ok)).toEqual([true, true, false]);
   expect(rows.map(({ meetsTarget }) => meetsTarget)).toEqual([true, false, false]);
 });
 
 it('leaves other rows and skipped rows as they are', () => {
-  const rows = [atMost('burst-checker-runs', 16, 15, 'x', 'note'), skipped('traefik-start-3000', 'no Traefik')];
+  const rows = [atMost('burst-checker-runs', 16, 15, 'x', 'note'), skipped('instructions-ingress', 'no Valgrind')];
   expect(rows.map(withGuard)).toEqual(rows);
 });
 
 it('shows the target beside the bound', () => {
-  const table = tableOf([start(2), start(3), start(guard + 1)]);
-  expect(table).toMatch(new RegExp(`^traefik-start-3000 +2 +x +<= ${guard} +ok +<= 2, met +note`, 'm'));
-  expect(table).toMatch(/^traefik-start-3000 +3 .* ok +<= 2, missed/m);
+  const table = tableOf([row(2), row(2.01), row(guard + 1)]);
+  expect(table).toMatch(new RegExp(`^instructions-ingress +2 +x +<= ${guard} +ok +<= 2, met +note`, 'm'));
+  expect(table).toMatch(/^instructions-ingress +2.01 .* ok +<= 2, missed/m);
   expect(table).toMatch(/ FAILED +<= 2, missed/);
   expect(table).toContain('3 rows, 1 failed, 0 skipped\n');
 });
