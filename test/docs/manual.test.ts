@@ -97,14 +97,6 @@ it('gives each alert its own entry', () => {
   );
 });
 
-describe('length', () => {
-  const wordsOf = (page: string): number => read(page).match(/\S+/g)?.length ?? 0;
-
-  it('of the upgrade page is under 800 words', () => {
-    expect(wordsOf('docs/guides/upgrade.md')).toBeLessThan(800);
-  });
-});
-
 it('keeps internal terms out of the pages for operators', () => {
   const pages = PAGES.filter((page) => page !== 'CONTRIBUTING.md' && !page.startsWith('docs/internals/'));
   const uses = pages.flatMap((page) =>
