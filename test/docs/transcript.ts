@@ -30,12 +30,15 @@ export async function followPage(
     if (language !== 'console') continue;
     for (const step of text.split(/^\$ /m).slice(1)) {
       const [command = '', ...shown] = step.split('\n');
-      const { status, output } = await bash(['-O', 'expand_aliases', '-c', [...definitions, command].join('\n')]);
+      // A variable keeps its value, as in the reader's shell, so the command that computes it runs only once.
+      const [variable] = captures(command, /^export (\w+)=/g);
+      const script = [...definitions, command, ...(variable === undefined ? [] : [`declare -p ${variable}`])];
+      const { status, output } = await bash(['-O', 'expand_aliases', '-c', script.join('\n')]);
       const expected = Number(/# exits with (\d)/.exec(command)?.[1] ?? 0);
       if (status !== expected) throw new Error(`${command}\nexited with ${status}:\n${output}`);
       for (const part of shown.join('\n').split(/^\.\.\.\n/m))
         assert.ok(output.includes(part), `${command}\ndoes not print:\n${part}\nbut:\n${output}`);
-      if (command.startsWith('export ')) definitions.push(command);
+      if (variable !== undefined) definitions.push(...captures(output, /^(declare -x .+)/gm));
     }
   }
 }

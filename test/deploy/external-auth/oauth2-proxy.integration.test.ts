@@ -14,7 +14,7 @@ import { ingressClass, rule, service, tlsSecret } from '../../support/objects.js
 import { startOidcProvider } from '../../support/oidc-provider.js';
 import { makeScratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
-import { backendRef, gateway, gatewayClass, httpRoute, prefixRule } from '../gateway-objects.js';
+import { gatewayClass } from '../gateway-objects.js';
 import { LiveSite } from '../live-site.js';
 import { type Seen, startOrigin } from '../origin.js';
 import { type Answer, type Ask, send } from '../site.js';
@@ -138,16 +138,9 @@ describeIfInstalled('the guide to browser logins', () => {
   beforeAll(async () => {
     const guide = await startGuide();
     [site, issuer] = [await LiveSite.create(), guide.issuer];
-    const { annotations } = guide.manifests.find(({ metadata }) => metadata.name === 'web').metadata;
-    const auth = Object.fromEntries(Object.entries(annotations).filter(([key]) => key.includes('/auth-')));
-    const tls = { certificateRefs: [{ name: 'shop-tls' }] };
-    const login = prefixRule('/oauth2', '', { backendRefs: [backendRef('oauth2-proxy', { port: guide.port })] });
-    await serve(site, [
-      ...[{ ...ingressClass, metadata: { name: 'rendergate' } }, ...guide.existing, ...guide.manifests],
-      ...[gatewayClass, gateway('shop', 'edge', [{ name: 'https', port: site.ports.gateway, protocol: 'HTTPS', tls }])],
-      httpRoute('shop', 'oauth2-proxy', { hostnames: [HOST], rules: [login] }),
-      httpRoute('shop', 'web', { hostnames: [HOST], rules: [prefixRule('/', 'web')] }, { annotations: auth }),
-    ]);
+    guide.manifests.find(({ kind }) => kind === 'Gateway').spec.listeners[0].port = site.ports.gateway;
+    const classes = [ingressClass, gatewayClass].map((object) => ({ ...object, metadata: { name: 'rendergate' } }));
+    await serve(site, [...classes, ...guide.existing, ...guide.manifests]);
   });
 
   describe.each([
