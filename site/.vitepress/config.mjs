@@ -3,6 +3,8 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { withMermaid } from 'vitepress-plugin-mermaid';
 import { githubMarkdown, githubSlug } from './github-markdown.mjs';
+import { narrowLayout } from './narrow-layout.mjs';
+import { miniSearch } from './search.mjs';
 import { readSections } from './sections.mjs';
 
 const sections = readSections();
@@ -21,17 +23,15 @@ export default withMermaid({
     attrs: { disable: true },
     anchor: { slugify: githubSlug },
     languageAlias: { eta: 'erb', haproxy: 'ini', promql: 'ini' },
-    config: githubMarkdown,
+    config: (markdown) => markdown.use(githubMarkdown).use(narrowLayout),
   },
   mermaid: { flowchart: { wrappingWidth: 260 }, sequence: { mirrorActors: false } },
-  // Mermaid measures its labels without the theme's line height, which would cut them off.
-  head: [['style', {}, '.vp-doc .mermaid p { line-height: inherit; }']],
   // The pages are outside this package, so they cannot find its Vue.
   vite: { resolve: { alias: { vue } }, publicDir: false, build: { chunkSizeWarningLimit: 2000 } },
   themeConfig: {
     nav: sections.map(({ text, items }) => ({ text, link: items[0].items[0].link })),
     sidebar: sections,
     outline: [2, 3],
-    search: { provider: 'local' },
+    search: { provider: 'local', options: { miniSearch } },
   },
 });
