@@ -7,6 +7,7 @@ import { CLI_PAGE, cliReference } from './cli-reference.js';
 import { COMPATIBILITY_PAGE, compatibilityPage } from './compatibility-page.js';
 import { generatedFiles } from './install-files.js';
 import { PROJECT_ROOT } from './paths.js';
+import { REASONS_PAGE, reasonsPage } from './reasons-page.js';
 import { SETTINGS_MODULE, settingsModule, SHIPPED_DOCUMENT, shippedDocument } from './settings-module.js';
 import { settingsPages } from './settings-pages.js';
 import { VALUES_PAGE, valuesPage } from './values-page.js';
@@ -24,5 +25,6 @@ write({
   [ANNOTATIONS_PAGE]: annotationsPage(),
   [COMPATIBILITY_PAGE]: compatibilityPage(),
   [CLI_PAGE]: cliReference(),
+  [REASONS_PAGE]: reasonsPage(),
   [VALUES_PAGE]: valuesPage(),
 });

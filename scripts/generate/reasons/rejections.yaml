@@ -1,0 +1,101 @@
+# The reason codes of rejected changes, for docs/reference/reasons.md.
+
+denied:
+  refused:
+    meaning: A template or HAProxy rejected the change.
+    fix: Follow the message's `fix:` line. It may name another object that the change would break.
+  object:
+    meaning: The object cannot be stored, for example because it is nested too deeply.
+    fix: Correct the object.
+  too-slow:
+    meaning: One of the object's own templates used more CPU time than `admission.renderTimeout`.
+    fix: Split the object, or fix the template that the message names.
+  too-much:
+    meaning: Rendering the object exhausted the heap or stack.
+    fix: Split the object, or fix the template.
+  remembered:
+    meaning: The same content timed out or crashed the render thread in the last 10 minutes.
+    fix: Change the object, or wait.
+  config:
+    meaning: A RenderConfig is invalid, or fails [its check](../guides/configure.md#checking-a-change).
+    fix: Correct the listed fields.
+  malformed:
+    meaning: The request is not a valid AdmissionReview.
+    fix: Check the client that sent it.
+  request:
+    meaning: The AdmissionReview does not describe a valid change.
+    fix: Check the client that sent it.
+  invalid:
+    meaning: In an offline command, the object does not match the schema of its kind.
+    fix: Correct the listed fields.
+
+unjudged:
+  no-ingress-class:
+    meaning: An offline command cannot tell which IngressClass rendergate serves.
+    fix: Add the IngressClass to `--resources`, or name it with `--ingress-class`.
+  no-gateway:
+    meaning: An offline command found no Gateway of rendergate's for the object.
+    fix: Add the Gateway and its GatewayClass to `--resources`, or use the flag that the message names.
+  unknown-variable:
+    meaning: In an offline command, a variable has no known value, and the object is invalid with a placeholder.
+    fix: Give the variable a value or a default.
+  cold:
+    meaning: A full render is running, or the first one has failed or waits for its objects. The message says which.
+    fix: See [Slow first render](../guides/troubleshooting.md#slow-first-render).
+  no-config:
+    meaning: No RenderConfig is in use.
+    fix: Read the status of the RenderConfig object, or create it.
+  overload:
+    meaning: The review [was shed](../concepts/admission.md#overload), because its turn did not come in time.
+    fix: Read `busyUser` and `busyNamespace` in the log. Add CPU, or apply fewer objects at once.
+  queue-full:
+    meaning: The review [was shed](../concepts/admission.md#overload), because `admission.queueLength` was reached.
+    fix: Read `busyUser` and `busyNamespace` in the log. Add CPU, or apply fewer objects at once.
+  continuing:
+    meaning: The review needs more time than one request has, and [goes on in the background](../concepts/admission.md#a-change-that-affects-many-objects).
+    fix: Apply the same change again within two minutes.
+  late:
+    meaning: The render thread was busy until the deadline, or a long review found no room to continue.
+    fix: Add CPU.
+  render-timeout:
+    meaning: The render timed out in another object's template, or [did not get enough CPU time](../concepts/admission.md#a-slow-server).
+    fix: Add CPU, raise `admission.renderTimeout`, or fix the named template.
+  heap:
+    meaning: The render thread is short of memory.
+    fix: Raise the [memory limit](../guides/sizing.md).
+  thread-lost:
+    meaning: The render thread crashed and is restarting.
+    fix: Raise the [memory limit](../guides/sizing.md).
+  checker-timeout:
+    meaning: The check exceeded `check.timeout`.
+    fix: Raise it, or give the checker more CPU. See [slow reviews](../concepts/checks.md#slow-reviews).
+  audit-failed:
+    meaning: The current configuration failed an [audit](../concepts/checks.md#the-audit) and is being repaired.
+    fix: Retry. If it persists, look for `audit failed` in the log.
+  checker-aborted:
+    meaning: The review's deadline passed, or the caller left, before the check ended.
+    fix: Give the checker more CPU. See [check times](performance.md).
+  checker-killed:
+    meaning: The check was killed, usually for memory, or it [crashed](check-scopes.md#crashes) for an unknown cause.
+    fix: Raise `check.memory` if the message says so.
+  checker-missing:
+    meaning: The checker is unreachable, or its program was not found.
+    fix: Read the log of the `checker` container. The server reconnects automatically.
+  checker-failed:
+    meaning: The checker cannot run.
+    fix: Read the log of the `checker` container. The server reconnects automatically.
+  input-late:
+    meaning: A URL or an on-demand object was not fetched in time.
+    fix: Check the server's access to it.
+  ledger:
+    meaning: The verdict depends on a change that was just admitted and may not be stored yet.
+    fix: Check for two clients that write conflicting objects.
+  backlog:
+    meaning: The verdict depends on a stored change that reconcile has not accepted or quarantined yet.
+    fix: Read `reconcile` in `/readyz?verbose`, and look for slow checks or applies.
+  busy:
+    meaning: Too many RenderConfigs were submitted at once.
+    fix: Submit them more slowly.
+  internal:
+    meaning: A bug in rendergate.
+    fix: Report it with the log.
