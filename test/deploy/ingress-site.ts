@@ -21,6 +21,8 @@ export const PODS = ['api', 'assets', 'exact', 'web'];
 
 /** Where a Pod was that is gone. */
 let deadPort: number;
+/** The requests that have reached the ending Pod of rolling.example.com. */
+export const unansweredPaths: string[] = [];
 let origins: Map<string, Origin>;
 export let site: Site;
 const scratch = makeScratch();
@@ -31,7 +33,7 @@ beforeAll(async () => {
   origins = new Map(
     await Promise.all(SERVICES.map(async (name) => [name, await startOrigin(name)] as [string, Origin])),
   );
-  origins.set('ending', await startEndingOrigin());
+  origins.set('ending', await startEndingOrigin((path) => unansweredPaths.push(path)));
   [deadPort = 0] = await freePorts(1);
   for (const host of ['tls.example.com', 'other.example.com']) {
     certificates.set(host, await developmentCertificate(join(scratch.path, host), [host]));

@@ -22,8 +22,11 @@ export function startOrigin(name: string): Promise<Origin> {
 }
 
 /** An application that ends while it has requests: it closes their connections without an answer. */
-export function startEndingOrigin(): Promise<Origin> {
-  return listening((request) => request.socket.end());
+export function startEndingOrigin(onRequest?: (path: string) => void): Promise<Origin> {
+  return listening((request) => {
+    onRequest?.(request.url ?? '');
+    request.socket.end();
+  });
 }
 
 function listening(answer: RequestListener): Promise<Origin> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { certificates, originOf, seen, site, statusOf } from './ingress-site.js';
+import { certificates, originOf, seen, site, statusOf, unansweredPaths } from './ingress-site.js';
 import { TRUSTED_PROXY } from './site.js';
 
 describe('routing by path', () => {
@@ -69,13 +69,23 @@ describe('routing by path', () => {
     expect(await statusOf({ host: 'nowhere.example.com' })).toBe(503);
   });
 
-  it('asks another Pod where one ends without an answer, but never sends a POST twice', async () => {
-    const statuses = async (method: string): Promise<Set<number>> => {
-      const asked = Array.from({ length: 8 }, () => statusOf({ host: 'rolling.example.com', method }));
-      return new Set(await Promise.all(asked));
-    };
-    expect(await statuses('GET')).toEqual(new Set([200]));
-    expect(await statuses('POST')).toEqual(new Set([200, 502]));
+  it.each([
+    ['asks another Pod', 'GET', 200],
+    ['never sends a POST twice', 'POST', 502],
+  ])('%s where one ends without an answer', async (_, method, statusIfUnanswered) => {
+    // HAProxy 3.4 chooses Pods at random, so no fixed number of requests is sure to reach both.
+    const reached = { ending: 0, healthy: 0 };
+    for (let round = 0; reached.ending < 4 || reached.healthy < 4; round++) {
+      expect(round).toBeLessThan(100);
+      const paths = Array.from({ length: 8 }, (_, index) => `/${method}/${round}/${index}`);
+      const statuses = await Promise.all(paths.map((path) => statusOf({ host: 'rolling.example.com', method, path })));
+
+      const unanswered = unansweredPaths.splice(0);
+      expect(unanswered).toEqual([...new Set(unanswered)]);
+      expect(statuses).toEqual(paths.map((path) => (unanswered.includes(path) ? statusIfUnanswered : 200)));
+      reached.ending += unanswered.length;
+      reached.healthy += paths.length - unanswered.length;
+    }
   });
 
   it('leads to the TCP port of a Service that has the same number over UDP', async () => {
