@@ -8,7 +8,7 @@ import { ensureHaproxy } from '../../check/haproxy-download.js';
 import { absentFromLocalHaproxy } from '../../check/local-build.js';
 import type { ComponentSpec, RenderConfig } from '../../config/render-config.js';
 import { developmentCertificate } from '../../server/certificates.js';
-import { type DemoChange, postReview, readChange } from './demo-client.js';
+import { type DemoAnswer, type DemoChange, postReview, readChange } from './demo-client.js';
 import { printDemoReview } from './demo-print.js';
 import { loadCheckedConfig } from '../../app/load.js';
 import { orClose } from '../../util/or-close.js';
@@ -36,8 +36,10 @@ const CHANGES = [
 const EARLY = {
   file: '6-during-first-render.yaml',
   operation: 'CREATE',
-  says: 'a review during the first, cold render, with half a second to wait',
+  says: 'sent before the others, during the first render, with half a second to wait',
 } as const;
+/** The early review has to be sent first, but is shown after this many ordinary ones. */
+const SHOWN_BEFORE_EARLY = 5;
 
 export interface DemoOptions {
   readonly keepServing: boolean;
@@ -136,17 +138,21 @@ async function runReviews(
   manifests: string,
 ): Promise<void> {
   const agent = new Agent({ connect: { ca: readFileSync(service.ca ?? '', 'utf8') } });
-  const review = async (number: number, change: DemoChange, timeout: string): Promise<boolean> => {
-    const answer = await postReview(agent, service.server.port, change, timeout);
-    printDemoReview(number, change, answer, records.get(answer.uid));
-    return answer.allowed;
+  let shown = 0;
+  const show = (change: DemoChange, answer: DemoAnswer): void => {
+    shown++;
+    printDemoReview(shown, change, answer, records.get(answer.uid));
   };
   try {
-    await review(1, readChange(join(DEMO, 'changes'), EARLY, manifests), '1s');
+    const early = readChange(join(DEMO, 'changes'), EARLY, manifests);
+    const earlyAnswer = await postReview(agent, service.server.port, early, '1s');
     await service.runtime.host.waitForRoot(120_000, new AbortController().signal);
-    for (const [at, entry] of CHANGES.entries()) {
+    for (const entry of CHANGES) {
+      if (shown === SHOWN_BEFORE_EARLY) show(early, earlyAnswer);
       const change = readChange(join(DEMO, 'changes'), entry, manifests);
-      if (await review(at + 2, change, '10s')) await store(service, change);
+      const answer = await postReview(agent, service.server.port, change, '10s');
+      show(change, answer);
+      if (answer.allowed) await store(service, change);
     }
   } finally {
     await agent.close();

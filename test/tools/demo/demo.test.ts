@@ -19,12 +19,12 @@ describe('rendergate demo', () => {
     const { code, stdout, stderr } = await rendergate(['demo'], { nodeFlags: [] });
     expect([code, stderr]).toEqual([0, '']);
     expect(verdicts(stdout)).toEqual([
-      '1 CREATE Ingress denied cold',
-      '2 CREATE Ingress allowed passed',
+      '1 CREATE Ingress allowed passed',
+      '2 CREATE Ingress denied refused',
       '3 CREATE Ingress denied refused',
-      '4 CREATE Ingress denied refused',
-      '5 DELETE Service allowed passed',
-      '6 UPDATE Ingress allowed unchanged',
+      '4 DELETE Service allowed passed',
+      '5 UPDATE Ingress allowed unchanged',
+      '6 CREATE Ingress denied cold',
       '7 CREATE HTTPRoute allowed passed',
       '8 CREATE HTTPRoute allowed passed',
       '9 CREATE HTTPRoute denied refused',
