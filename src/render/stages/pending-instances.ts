@@ -43,9 +43,9 @@ export class PendingInstances {
     if (this.#wave(instance.wave)?.add(instance) === true) this.known++;
   }
 
-  /** Queues an instance again that failed or was suspended. */
+  /** Queues an instance again that failed or was suspended. Progress counts each of its runs. */
   requeue(instance: PlannedInstance): void {
-    this.#wave(instance.wave)?.add(instance);
+    this.#add(instance);
   }
 
   remove(key: string): void {

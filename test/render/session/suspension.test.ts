@@ -163,3 +163,10 @@ describe('a review that needs what the thread has not', () => {
     expect(await waiting).toMatchObject({ kind: 'suspended', needs: [{ url: 'https://lists.test/x' }] });
   });
 });
+
+it('counts an instance that runs again in the total of the progress too', async () => {
+  const sites = ['a', 'b', 'c'].map((name) => site(name, {}));
+  open(configOf("<%= http.fetch('https://lists.test/' + item.metadata.name) %>\n"), sites);
+  expect(await reconcile()).toMatchObject({ kind: 'rendered' });
+  expect(host.progress).toMatchObject({ done: 6, known: 6 });
+});
