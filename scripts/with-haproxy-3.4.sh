@@ -5,6 +5,9 @@ set -euo pipefail
 
 # Debian keeps only the newest patch release, so the pin is the branch.
 branch=3.4
+mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
+# The archive on a day when it had 3.4.7, for when Debian has moved on to another branch.
+snapshot=${DEBIAN_SNAPSHOT:-http://snapshot.debian.org/archive/debian/20261020T000000Z}
 
 fail() {
   echo "with-haproxy: $*" >&2
@@ -17,12 +20,14 @@ fail() {
 if [ "$(id -u)" = 0 ]; then cache=/var/cache; else cache=${XDG_CACHE_HOME:-$HOME/.cache}; fi
 target=$cache/rendergate/haproxy-$branch
 
+# download URL [SOURCE_OPTION]
 download() {
   local keyring=/usr/share/keyrings/debian-archive-keyring.gpg
   [ -f $keyring ] || fail "this needs apt and debian-archive-keyring; elsewhere, put your own HAProxy $branch first on PATH"
+  rm -rf "$work"/{lists,archives}
   mkdir -p "$work"/{lists,archives}/partial "$work/empty"
   touch "$work/status"
-  printf "deb [signed-by=$keyring] ${DEBIAN_MIRROR:-http://deb.debian.org/debian} %s main\n" unstable experimental >"$work/sources.list"
+  printf '%s\n' "deb [signed-by=$keyring${2:+ $2}] $1 "{unstable,experimental}" main" >"$work/sources.list"
   # With an empty status file, apt downloads every dependency.
   cat >"$work/apt.conf" <<END
 Dir::Etc { SourceList "$work/sources.list"; SourceParts "$work/empty"; PreferencesParts "$work/empty"; };
@@ -30,7 +35,7 @@ Dir::State { Lists "$work/lists"; status "$work/status"; };
 Dir::Cache "$work";
 Acquire { Languages "none"; Retries "3"; };
 END
-  apt-get -qq -c "$work/apt.conf" update
+  apt-get -qq -c "$work/apt.conf" update || return
   apt-get -qq -c "$work/apt.conf" install --download-only --no-install-recommends "haproxy=$branch.*" patchelf
 }
 
@@ -55,7 +60,12 @@ if [ ! -x "$target/haproxy" ]; then
     work=$(mktemp -d "$target-XXXXXX")
     trap 'rm -rf "$work"' EXIT
     chmod 755 "$work"
-    download >&2
+    if ! download "$mirror" >&2; then
+      echo "with-haproxy: could not get HAProxy $branch from $mirror; trying $snapshot ..." >&2
+      # A snapshot's index has expired. Its signature is still checked.
+      download "$snapshot" check-valid-until=no >&2 ||
+        fail "could not download HAProxy $branch; set DEBIAN_MIRROR or DEBIAN_SNAPSHOT to an archive that has it"
+    fi
     unpack
   )
 fi
