@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
   console.error(
-    `rendergate needs Node 20.19 or newer, this is ${process.version}. Install it from https://nodejs.org and run the command again.`,
+    `rendergate needs Node 20.19 or newer, this is ${process.version}. Install Node 24 from https://nodejs.org and run the command again.`,
   );
   process.exit(2);
 }

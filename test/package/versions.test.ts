@@ -20,6 +20,7 @@ it.each([
   ['Gateway API', 'test/conformance/gateway/go.mod', /gateway-api\/conformance v(\d+\.\d+)/g],
   ['HAProxy', 'scripts/with-haproxy-3.4.sh', /^branch=(.+)/gm],
   ['Node.js', '.github/workflows/ci.yml', /image: node:(\d+)/g],
+  ['Node.js', '.nvmrc', /(\d+)/g],
   ['Node.js', '.ci/install', /nodejs=(\d+)/g],
 ])('lists the version of %s in %s as supported', (software, file, pattern) => {
   const listed = captures(read('docs/reference/support.md'), new RegExp(`^\\| ${software} \\| ([\\d.]+)`, 'gm'));
