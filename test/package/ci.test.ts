@@ -28,7 +28,7 @@ describe('.ci/run', () => {
   const full = run('.ci/run');
 
   it('installs and runs every step once by default', () => {
-    expect(full.steps).toEqual(['build', 'install', 'fuzz-shipped', ...namesOf('.ci/run')].sort());
+    expect(full.steps).toEqual(['build', 'install', 'fuzz-shipped', 'releases', ...namesOf('.ci/run')].sort());
     expect(full).toMatchObject({ status: 0, stderr: '', lastLine: `${full.steps.length} passed, 0 failed` });
   });
 

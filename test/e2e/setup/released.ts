@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, unlinkSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { PROJECT_ROOT } from '../../support/project.js';
@@ -18,13 +18,16 @@ export function whyNoRelease(release: string): string | undefined {
   return status === 0 ? undefined : `it needs commit ${release} in the Git history; run \`git fetch --unshallow\``;
 }
 
-/**
- * Returns a built checkout of the release. Builds it into the user's cache once, with this checkout's node_modules.
- * So package.json keeps the packages that only a release imports, such as @opentelemetry/exporter-trace-otlp-proto.
- */
+/** Installs from the release's lock file, and from npm's cache where it can. */
+function installPackages(cwd: string): void {
+  const flags = ['--ignore-scripts', '--include=dev', '--prefer-offline', '--no-audit', '--no-fund'];
+  execFileSync('npm', ['ci', ...flags, '--loglevel=error'], { cwd });
+}
+
+/** Returns a built checkout of the release. Builds it into the user's cache once, with the packages that it had. */
 export function buildRelease(release: string): string {
   const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate');
-  const checkout = join(cache, `release-${release}`);
+  const checkout = join(cache, `locked-release-${release}`);
   if (existsSync(checkout)) return checkout;
   const obstacle = whyNoRelease(release);
   if (obstacle !== undefined) throw new Error(`The release cannot be built: ${obstacle}`);
@@ -34,12 +37,12 @@ export function buildRelease(release: string): string {
     const paths = ['.', ':!test', ':!bench'];
     const input = execFileSync('git', ['archive', release, ...paths], { cwd: PROJECT_ROOT, maxBuffer: Infinity });
     execFileSync('tar', ['-x'], { cwd, input });
-    symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(cwd, 'node_modules'));
-    // The release's own build also checks types, which is slow and depends on the versions of type packages.
+    installPackages(cwd);
+    // The release's own build also checks types, which is slow.
     copyFileSync(join(PROJECT_ROOT, 'scripts/compile.mjs'), join(cwd, 'scripts/compile.mjs'));
     for (const script of ['compile', 'bundle', 'precompile'].map((name) => `scripts/${name}.mjs`))
       if (existsSync(join(cwd, script))) execFileSync(process.execPath, [script], { cwd });
-    unlinkSync(join(cwd, 'node_modules'));
+    rmSync(join(cwd, 'node_modules'), { recursive: true });
     if (!existsSync(checkout)) renameSync(cwd, checkout);
     return checkout;
   } finally {
