@@ -8,6 +8,9 @@ const INTEGRATION = '\\.integration\\.test\\.ts$';
 const isE2e = process.env.RENDERGATE_E2E === '1';
 const only = isE2e ? E2E : process.env.RENDERGATE_INTEGRATION === '1' ? INTEGRATION : undefined;
 
+// Otherwise esbuild leaves a thread and a process behind for each test file that loads a shipped module.
+process.env.ESBUILD_WORKER_THREADS = '0';
+
 /** Unit tests run here; what needs the hardened compartment goes through the real render thread (built code in dist/). */
 export default {
   testEnvironment: './test/support/environment.mjs',
@@ -25,6 +28,8 @@ export default {
   },
   // Jest would take one worker on two cores, but the tests often wait for child processes.
   maxWorkers: availableParallelism() + 1,
+  // A worker's heap grows with each test file. Freeing gigabytes at the end takes longer than Jest waits for the exit.
+  ...(!isE2e && { workerIdleMemoryLimit: '300MB' }),
   ...(isE2e && { globalSetup: './test/e2e/setup/global-setup.mjs' }),
   testSequencer: './test/support/longest-first.mjs',
   reporters: ['default', './test/support/skipped-tests.mjs', ...(isE2e ? [] : ['./test/support/left-out.mjs'])],
