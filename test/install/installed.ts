@@ -28,8 +28,13 @@ export function watching(...resources: readonly Partial<WatchedResource>[]): Ren
   return { ...shipped, watchedResources };
 }
 
+/** Each install compresses the shipped files. */
+const installs = new WeakMap<RenderConfig, Manifest[]>();
+
 export function installed(config: RenderConfig = shipped): Manifest[] {
-  return installation(config, options).flatMap(({ objects }) => objects);
+  const manifests = installs.get(config) ?? installation(config, options).flatMap(({ objects }) => objects);
+  installs.set(config, manifests);
+  return manifests;
 }
 
 /** The object, in the shape that the test needs. Throws where there is not exactly one. */

@@ -4,7 +4,7 @@ import { RenderThread, type ThreadConnection, ThreadLost } from '../../src/rende
 import { closeAfterFile } from './cleanup.js';
 
 interface SharedThread {
-  /** The configuration without `extraContext`, which is all that a reset can change. */
+  /** The configuration without `extraContext`, which a reset can change, and `warnings`, which no thread reads. */
   readonly key: string;
   readonly thread: RenderThread;
   onLost?: ((reason: string) => void) | undefined;
@@ -28,7 +28,7 @@ closeAfterFile(async () => {
  * starting one and loading the templates. Close the runtime to return it.
  */
 export async function borrowThread(config: RenderConfig): Promise<StartThread> {
-  const key = JSON.stringify({ ...config, extraContext: undefined });
+  const key = JSON.stringify({ ...config, extraContext: undefined, warnings: undefined });
   const at = idle.findIndex((shared) => shared.key === key && !shared.thread.lost);
   const [used] = at < 0 ? [] : idle.splice(at, 1);
   const shared: SharedThread = used ?? { key, thread: new RenderThread(config, (reason) => shared.onLost?.(reason)) };
