@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
@@ -70,6 +70,11 @@ describe('.ci/run', () => {
 });
 
 describe('.ci/long', () => {
+  it('lists only existing tests for HAProxy 2.6', () => {
+    const listed = read('.ci/haproxy-2.6-tests.txt').trimEnd().split('\n');
+    expect(listed.filter((path) => !existsSync(join(PROJECT_ROOT, path)))).toEqual([]);
+  });
+
   it('runs the named steps, or all', () => {
     expect(run('.ci/long', ['soak'])).toMatchObject({ status: 0, steps: ['install', 'soak'] });
     expect(run('.ci/long')).toMatchObject({ status: 0, stderr: '', steps: expect.arrayContaining(['soak', 'bench']) });

@@ -12,8 +12,10 @@ const LONG = [
   'docs/examples.integration',
   'fuzz/fuzz.integration',
   'deploy/released-overrides.integration',
-  'config/damage.property',
-  'tools/validate/shipped',
+  'mistakes/settings.integration',
+  'config/damage.property.integration',
+  'tools/validate/shipped.integration',
+  'golden/golden',
 ];
 
 /** A fresh clone knows no durations, so jest would go by the size of the files. */
