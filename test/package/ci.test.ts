@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
@@ -28,7 +28,7 @@ describe('.ci/run', () => {
   const full = run('.ci/run');
 
   it('installs and runs every step once by default', () => {
-    expect(full.steps).toEqual(['build', 'install', 'fuzz-shipped', ...namesOf('.ci/run')].sort());
+    expect(full.steps).toEqual(['build', 'install', 'fuzz-shipped', 'releases', ...namesOf('.ci/run')].sort());
     expect(full).toMatchObject({ status: 0, stderr: '', lastLine: `${full.steps.length} passed, 0 failed` });
   });
 
@@ -70,6 +70,11 @@ describe('.ci/run', () => {
 });
 
 describe('.ci/long', () => {
+  it('lists only existing tests for HAProxy 2.6', () => {
+    const listed = read('.ci/haproxy-2.6-tests.txt').trimEnd().split('\n');
+    expect(listed.filter((path) => !existsSync(join(PROJECT_ROOT, path)))).toEqual([]);
+  });
+
   it('runs the named steps, or all', () => {
     expect(run('.ci/long', ['soak'])).toMatchObject({ status: 0, steps: ['install', 'soak'] });
     expect(run('.ci/long')).toMatchObject({ status: 0, stderr: '', steps: expect.arrayContaining(['soak', 'bench']) });
