@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        name: [versions, soak, mutants, campaigns, outage, clients, conformance, image, release, bench]
+        name: [versions, soak, mutants, campaigns, outage, clients, conformance, image, release, bench, bench-long]
     runs-on: ubuntu-24.04
     container:
       image: node:20-bookworm
