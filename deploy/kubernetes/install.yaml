@@ -1317,7 +1317,7 @@ metadata:
     app.kubernetes.io/name: rendergate
     app.kubernetes.io/component: server
   annotations:
-    rendergate.dev/image: rendergate:0.4.0
+    rendergate.dev/image: rendergate:0.5.0
 data:
   rendergate.yaml: |
     apiVersion: rendergate.dev/v1alpha1
@@ -1456,7 +1456,7 @@ spec:
             - pod-template-hash
       initContainers:
         - name: checker
-          image: rendergate:0.4.0
+          image: rendergate:0.5.0
           restartPolicy: Always
           command:
             - perl
@@ -1506,7 +1506,7 @@ spec:
               mountPath: /tmp
       containers:
         - name: rendergate
-          image: rendergate:0.4.0
+          image: rendergate:0.5.0
           args:
             - serve
             - --kube
@@ -1885,7 +1885,7 @@ spec:
             - pod-template-hash
       containers:
         - name: haproxy
-          image: rendergate:0.4.0
+          image: rendergate:0.5.0
           command:
             - sh
             - -c
@@ -2082,7 +2082,7 @@ spec:
             - name: master
               mountPath: /var/run/haproxy-master
         - name: follow
-          image: rendergate:0.4.0
+          image: rendergate:0.5.0
           args:
             - follow
             - --kube
