@@ -1,5 +1,5 @@
 import { FrameRecorder, type Reader } from './frame-recorder.js';
-import { EMPTY_IDS, inOrder, sizeOf, unsettled, withId, withoutId } from './id-set.js';
+import { EMPTY_IDS, type IdSet, inOrder, sizeOf, unsettled, withId, withoutId } from './id-set.js';
 import { deferredGeneration, type Generation, type GraphNode, type NodeId } from './generation.js';
 import { COMMITTED, GenerationDraft, NO_EDGES } from './generation-draft.js';
 import { NotedRuns } from './noted-runs.js';
@@ -278,15 +278,17 @@ export class GraphSession {
     if (before.length === after.length && before.every((dependency, at) => after[at] === dependency)) return before;
     // A node that is new has nothing to compare with, and a cold render makes thousands.
     const gone = before.length === 0 ? NO_NODES : new Set(before);
-    for (const dependency of after) if (!gone.delete(dependency)) this.#observe(dependency, id);
+    // Most inputs have one observer, so those of one query share that set.
+    const onlyThis = withId(EMPTY_IDS, id);
+    for (const dependency of after) if (!gone.delete(dependency)) this.#observe(dependency, id, onlyThis);
     for (const dependency of gone) this.#unobserve(dependency, id);
     // The copy has no spare capacity.
     return after.slice();
   }
 
-  #observe(dependency: NodeId, observer: NodeId): void {
+  #observe(dependency: NodeId, observer: NodeId, onlyObserver: IdSet): void {
     const node = this.#draft.own(dependency);
-    node.observers = unsettled(withId(node.observers, observer));
+    node.observers = sizeOf(node.observers) === 0 ? onlyObserver : unsettled(withId(node.observers, observer));
   }
 
   #unobserve(dependency: NodeId, observer: NodeId): void {

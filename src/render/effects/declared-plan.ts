@@ -94,7 +94,8 @@ export class PlanDeclarations {
     const standalone = profiles
       .filter(({ cell }) => !used.has(cell))
       .map(({ cell, call }) => this.#named(call, cell, ''));
-    return { backends: this.#backends, profiles, standalone };
+    // The copy has no spare capacity.
+    return { backends: this.#backends.slice(), profiles, standalone };
   }
 
   #named(call: number, cell: string, key: string): Contribution {

@@ -136,15 +136,7 @@ export class FreshContributions implements Contributions {
 
   /** The index is built lazily, so `replace` must not be called afterwards. */
   toIndex(): ContributionIndex {
-    const built = once(() => this.#buildIndex());
-    return {
-      get entries() {
-        return built().entries;
-      },
-      get counts() {
-        return built().counts;
-      },
-    };
+    return deferredIndex(() => this.#buildIndex());
   }
 
   #buildIndex(): ContributionIndex {
@@ -157,6 +149,19 @@ export class FreshContributions implements Contributions {
     }
     return { entries, counts: ImmutableMap(counts) };
   }
+}
+
+/** In a method, the getters would share a scope with `this`, and keep all its Maps alive after the index is built. */
+function deferredIndex(build: () => ContributionIndex): ContributionIndex {
+  const built = once(build);
+  return {
+    get entries() {
+      return built().entries;
+    },
+    get counts() {
+      return built().counts;
+    },
+  };
 }
 
 function sortedEntries<T>(map: ReadonlyMap<string, T>): [string, T][] {

@@ -265,14 +265,10 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     const events = this.#allEvents();
     // Most results omit the optional fields, which saves memory.
     const [status, traffic] = [this.#status, this.#traffic?.all];
-    const result = { text, uniques, publications, events, derived: undefined };
-    if (status === undefined && declared === undefined && traffic === undefined) return result;
-    return {
-      ...result,
-      ...(status !== undefined && { status }),
-      ...(declared && { declared }),
-      ...(traffic && { traffic }),
-    };
+    if (status === undefined && declared === undefined && traffic === undefined)
+      return { text, uniques, publications, events, derived: undefined };
+    // On Node.js 20, an object that is extended by a spread takes several times as much.
+    return { text, uniques, publications, events, derived: undefined, status, declared, traffic };
   }
 
   #refuseMixing(

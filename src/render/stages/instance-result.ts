@@ -26,11 +26,11 @@ export interface InstanceResult {
   readonly publications: readonly Contribution[];
   readonly events: readonly LogicalEvent[];
   /** A patch for the source object's status, as canonical JSON. */
-  readonly status?: string;
+  readonly status?: string | undefined;
   /** Backends and profiles that it declares (`backendPlan`). */
-  readonly declared?: DeclaredPlan;
+  readonly declared?: DeclaredPlan | undefined;
   /** What the object serves (`declareTraffic`). */
-  readonly traffic?: readonly Declaration[];
+  readonly traffic?: readonly Declaration[] | undefined;
   /** The object that other templates see instead of the stored one (`deriveResource`). */
   readonly derived: StoredObject | undefined;
 }
