@@ -29,7 +29,8 @@ export async function prometheusTutorial(install: Installation, state: string): 
       text(child.stderr),
       once(child, 'close'),
     ]);
-    outputs.push(stdout + stderr);
+    // followPage prints each exported variable to keep its value. The reader does not see that line.
+    outputs.push(stdout.replace(/^declare -x .*\n/gm, '') + stderr);
     return { status, output: stdout + stderr };
   };
   try {
