@@ -1,8 +1,7 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { Registry } from 'prom-client';
 import { findProgram } from '../src/check/find-program.js';
 import { RouteMetrics } from '../src/dataplane/route-metrics/route-metrics.js';
@@ -20,6 +19,7 @@ import { reported, type Row, skipped } from './table.js';
 import { trafficConfig } from './tls/live-cluster.js';
 import { manifestDirectory, temporaryDirectory } from './tls/server.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
+import { runWrk } from './wrk.js';
 
 const ROUNDS = 5;
 const ACTIVE_HOSTS = 30;
@@ -211,11 +211,9 @@ async function requestRate(load: Load): Promise<number> {
   try {
     await registry.metrics();
     if (load.isCanary) await verifyHeaderMatch(load);
-    const args = ['-t1', '-c32', '-d2s', '-s', join(directory, 'requests.lua'), `http://127.0.0.1:${load.port}`];
-    const { stdout: report } = await promisify(execFile)('wrk', args);
-    if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests failed:\n${report}`);
+    const { perSecond } = await runWrk(`http://127.0.0.1:${load.port}`, ['-s', join(directory, 'requests.lua')]);
     if (metrics && !(await registry.metrics()).includes('_seconds_count{')) throw new Error('no latency was sampled');
-    return Number(/Requests\/sec:\s+(\S+)/.exec(report)?.[1]);
+    return perSecond;
   } finally {
     metrics?.close();
     tracing?.close();

@@ -1,7 +1,5 @@
 // What is measured of one controller between its start and its stop.
-import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { askHttp, inTurn, POLL_MS, timeCreate, timeDelete, timeEndpointChange } from '../creation/applications.js';
 import type { Controller } from '../creation/controllers.js';
 import { untilIdle, usageOf } from '../creation/process-usage.js';
@@ -9,6 +7,7 @@ import { placeOf } from '../data.js';
 import type { KubeStore } from '../kube-store.js';
 import { timeUntil } from '../time-until.js';
 import { HTTP_PORT } from '../tls/traffic.js';
+import { runWrk } from '../wrk.js';
 
 export const FIGURES = {
   create: { unit: 'ms', label: 'New Ingress, until it answers over TLS' },
@@ -92,9 +91,7 @@ async function timeLoneEdit(store: KubeStore, controller: Controller, number: nu
 async function cpuMicrosPerRequest({ pids }: Controller): Promise<number> {
   await untilIdle(pids);
   const before = (await usageOf(pids)).own.cpuMs;
-  const args = ['-t1', '-c32', '-d2s', '-H', `Host: ${placeOf(0).host}`, `http://127.0.0.1:${HTTP_PORT}/v0`];
-  const { stdout: report } = await promisify(execFile)('wrk', args);
-  if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests failed:\n${report}`);
+  const { requests } = await runWrk(`http://127.0.0.1:${HTTP_PORT}/v0`, ['-H', `Host: ${placeOf(0).host}`]);
   const cpuMs = (await usageOf(pids)).own.cpuMs - before;
-  return (1000 * cpuMs) / Number(/(\d+) requests in/.exec(report)?.[1]);
+  return (1000 * cpuMs) / requests;
 }

@@ -21,7 +21,7 @@ export interface Machine {
 /** Where prepare.sh unpacks the container runtime. */
 const RUNTIME = '/var/cache/rendergate/programs/runtime';
 
-export function localMachine(directory: string, archives: readonly string[], nodeCount: number = 1): Machine {
+export function localMachine(directory: string, archives: readonly string[], nodeCount: number): Machine {
   const programs = ['usr/bin', 'usr/sbin', 'coredns/bin'].map((folder) => join(RUNTIME, folder));
   const PATH = [...programs, process.env['PATH'], '/usr/sbin'].join(':');
   const env = { PATH, CNI_PATH: join(RUNTIME, 'usr/lib/cni'), HOME: '/var/lib', KUBECONFIG: '/var/lib/kubeconfig' };

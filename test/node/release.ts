@@ -10,7 +10,7 @@ export const RELEASE = LATEST_RELEASE;
 export const BEFORE_STREAM = '4fff9293';
 
 /** Unpacks the chart of a commit below the directory, and returns its path. */
-export function releasedChart(directory: string, commit: string = RELEASE): string {
+export function releasedChart(directory: string, commit: string): string {
   const input = execFileSync('git', ['archive', `--prefix=${commit}/`, commit, 'deploy/chart'], {
     cwd: PROJECT_ROOT,
     maxBuffer: Infinity,
