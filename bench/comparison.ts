@@ -1,6 +1,6 @@
 // Judges figures that vary with the machine's speed. Both sides are measured in turn, so that they form pairs.
-import { median } from './statistics.js';
-import { isFailed, type Row, rounded } from './table.js';
+import { median, medianRatio } from './statistics.js';
+import { atMost, isFailed, type Medians, type Row, rounded } from './table.js';
 
 /** Samples with the same index were taken close together. */
 export interface Pairs {
@@ -23,7 +23,7 @@ export function compared(name: string, { ours, theirs, unit }: Pairs, bound: Bou
     throw new Error(`${name} needs at least ${MIN_PAIRS} complete pairs, and has the ratios ${ratios.join(', ')}`);
 
   const [low, high] = medianInterval(ratios);
-  const medians = { ours: rounded(median(ours)), theirs: rounded(median(theirs)), unit };
+  const medians = mediansOf({ ours, theirs, unit });
   const verdict =
     'atMost' in bound
       ? { bound: `<= ${bound.atMost}`, ok: low <= bound.atMost }
@@ -37,6 +37,17 @@ export function compared(name: string, { ours, theirs, unit }: Pairs, bound: Bou
     medians,
     note: `${medians.ours} against ${medians.theirs} ${unit}, ${ratios.length} pairs; ${note}`,
   };
+}
+
+/** Memory does not vary with the machine's speed, so the median ratio itself has to keep the bound. */
+export function comparedMemory(name: string, pairs: Pairs, bound: { readonly atMost: number }, note: string): Row {
+  const medians = mediansOf(pairs);
+  const both = `${medians.ours} against ${medians.theirs} ${medians.unit}`;
+  return { ...atMost(name, medianRatio(pairs.ours, pairs.theirs), bound.atMost, 'x', `${both}; ${note}`), medians };
+}
+
+function mediansOf({ ours, theirs, unit }: Pairs): Medians {
+  return { ours: rounded(median(ours)), theirs: rounded(median(theirs)), unit };
 }
 
 /** The sign test's confidence interval. It assumes no distribution, and a few stalls of the machine do not widen it. */
@@ -64,7 +75,7 @@ export async function withRepeat(measure: () => Promise<readonly Row[]>): Promis
 
   const second = await measure();
   return first.map((row) => {
-    const again = second.find(({ name }) => name === row.name) ?? row;
+    const again = second.find(({ name, skipped }) => name === row.name && !skipped) ?? row;
     if (row.interval === undefined) return isFailed(again) ? again : row;
     return isFailed(row) ? { ...again, note: `${again.note}; the first measurement gave ${row.value}` } : row;
   });

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { routeReportDefinition } from '../src/install/route-reports.js';
 import { findAssets, HOW_TO_GET } from '../test/e2e/setup/assets.js';
 import { until } from '../test/support/until.js';
-import { compared } from './comparison.js';
+import { comparedMemory } from './comparison.js';
 import { cluster, ingress, placeOf, withoutClusterIp } from './data.js';
 import { median } from './statistics.js';
 import { reported, type Row, skipped } from './table.js';
@@ -38,7 +38,7 @@ export async function routeReportRows(names: readonly string[]): Promise<readonl
     const latencyOf = (costs: readonly Cost[]): number => median(costs.flatMap(({ latencies }) => latencies));
     const note = `with and without reports, at ${INGRESSES} Ingresses`;
     return [
-      compared('reports-memory', memory, { atMost: 1.05 }, note),
+      comparedMemory('reports-memory', memory, { atMost: 1.05 }, note),
       reported('reports-change-latency', latencyOf(reporting) / latencyOf(without), 'x', note),
     ];
   });

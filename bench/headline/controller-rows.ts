@@ -1,6 +1,6 @@
 import { findProgram } from '../../src/check/find-program.js';
 import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
-import { compared, MIN_PAIRS } from '../comparison.js';
+import { compared, comparedMemory, MIN_PAIRS } from '../comparison.js';
 import { range } from '../creation/applications.js';
 import {
   type Controller,
@@ -40,7 +40,8 @@ export async function controllerRows(size: number): Promise<readonly Row[]> {
     const { unit, label } = FIGURES[figure];
     const samplesOf = (side: Side): number[] => turns[side].flatMap((turn) => turn[figure]);
     const pairs = { ours: samplesOf('ours'), theirs: samplesOf(peer), unit };
-    return { ...compared(nameOf(comparison), pairs, comparison, label), peer: peers[peer] };
+    const compare = figure === 'memory' ? comparedMemory : compared;
+    return { ...compare(nameOf(comparison), pairs, comparison, label), peer: peers[peer] };
   });
   const reloads = turns.ours.reduce((sum, turn) => sum + turn.reloads, 0);
   return [...rows, atMost(`reloads-${size}`, reloads, 0, 'reloads', 'for new and deleted Ingresses and endpoints')];

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { compared, withRepeat } from '../../bench/comparison.js';
+import { compared, comparedMemory, withRepeat } from '../../bench/comparison.js';
 import { chartOf } from '../../bench/headline/chart.js';
 import { COMPARISONS, nameOf } from '../../bench/headline/comparisons.js';
 import { SUITES } from '../../bench/suites/all.js';
-import { atMost } from '../../bench/table.js';
+import { atMost, skipped } from '../../bench/table.js';
 
 const timing = (ratios, bound = { atMost: 1.1 }, name = 'time') =>
   compared(name, { ours: ratios.map((ratio) => 100 * ratio), theirs: ratios.map(() => 100), unit: 'ms' }, bound, '');
@@ -47,6 +47,7 @@ it.each([
   ['a passed suite is not repeated', [[steady(1), count(0)]], [true, true]],
   ['a count gets no second chance', [[steady(1), count(1)]], [true, false]],
   ['a timing that misses once passes', [[steady(2)], [steady(1)]], [true]],
+  ['a skipped repeat does not clear a miss', [[steady(2)], [skipped('time', '')]], [false]],
   ['a timing that misses twice fails', [[steady(2)], [steady(2)]], [false]],
   [
     'a repeat does not hide a count',
@@ -77,6 +78,13 @@ it.each([
   const rows = await withRepeat(() => Promise.resolve(runs[measured++]));
   expect(rows.map(({ ok }) => ok)).toEqual(verdicts);
   expect(measured).toBe(runs.length);
+});
+
+it('gives memory no allowance for noise', () => {
+  const pairs = { ours: [100, 120, 120, 140], theirs: [100, 100, 100, 100], unit: 'MiB' };
+  const row = comparedMemory('memory', pairs, { atMost: 1.15 }, '');
+  expect(row).toMatchObject({ value: 1.2, ok: false, medians: { ours: 120, theirs: 100 } });
+  expect(row.interval).toBeUndefined();
 });
 
 it('no two suites have the same row', () => {
