@@ -45,6 +45,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https', 'http')", replace: "'inner', 'http')" },
     ],
     message: /"status":307/,
+    seed: 69,
   },
   {
     what: 'access: reloads: a new Pod is served before its rules',
@@ -75,7 +76,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'withRouteCase(responses, expressions.length > 0)',
     replace: 'responses',
     message: /a denied path|a fixed response/,
-    seed: 121,
+    seed: 219,
   },
   {
     what: 'access: paths: a server-snippet that is not understood leaves its siblings open',
@@ -128,7 +129,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'path.toLowerCase().startsWith(prefix)',
     replace: 'true',
     message: /the path is not delegated/,
-    seed: 177,
+    seed: 21,
   },
   {
     what: 'access: headers: an empty copy hides a header from a condition',

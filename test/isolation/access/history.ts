@@ -208,6 +208,8 @@ class Author {
           flaw: seed % 28 === 2 ? 'JWT without keys' : 'JWT and a password',
         },
       ];
+    // The second tenant does not own these hosts, and only its first path is delegated.
+    if (seed % 42 === 21) return [ingress(0, '/', 'delegate-hosts'), ingress(1, '/pub'), ingress(1, '/app')];
     if (seed % 14 !== 9) return [];
     this.#state = { ...this.#state, tenants: [tenants[0], { ...tenants[1], ca: other(tenants[0].ca) }, tenants[2]] };
     return [ingress(1, '/pub', 'auth-tls-secret'), ingress(0, '/', 'auth-tls-secret'), ingress(0, '/app')];
