@@ -137,12 +137,13 @@ export class RenderSession {
       });
     }
     this.#results.base = base;
+    this.#results.hasMoved = true;
     if (base.absent !== this.absent) this.followAbsence(base.absent);
     this.followClock(nearestTime(base.clock));
   }
 
   get hasMoved(): boolean {
-    return this.#results.isComparedAgain;
+    return this.#results.hasMoved;
   }
 
   get isPaused(): boolean {

@@ -19,8 +19,8 @@ import { type GroupWinnerChange, SelectionInvalidation } from './selection-inval
 export class SessionResults {
   /** Stays empty in a cold render, where everything is new. */
   readonly changed = new Map<string, ChangedInstance>();
-  /** `changed` has been compared with another state than the one that the session started on. */
-  isComparedAgain = false;
+  /** The session was rebased, so `winnerChanges` also has those of its earlier runs. */
+  hasMoved = false;
   readonly groups: GroupDrafts;
   readonly effects: EffectDraft;
   readonly traffic: TrafficDraft;
@@ -96,7 +96,7 @@ export class SessionResults {
     const { key } = change.instance;
     const first = this.changed.get(key);
     const net = first === undefined ? change : { ...change, before: first.before };
-    if (this.isComparedAgain) this.compareAgain(net);
+    if (this.hasMoved) this.compareAgain(net);
     else this.changed.set(key, net);
   }
 
@@ -104,7 +104,6 @@ export class SessionResults {
   compareAgain(change: ChangedInstance): void {
     const { instance, before, after } = change;
     const isSame = before === after || (before !== undefined && after !== undefined && sameResult(before, after));
-    this.isComparedAgain = true;
     if (isSame) this.changed.delete(instance.key);
     else this.changed.set(instance.key, change);
   }
