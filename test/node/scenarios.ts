@@ -155,14 +155,29 @@ const slowServers: Scenario = async (install) => {
   return `${hosts.length} simultaneous creates were admitted and served in ${seconds} s`;
 };
 
+/**
+ * A connection attempt that precedes kube-proxy's current rules stays in conntrack for two minutes, and a later connection from
+ * the same port goes the same wrong way. So the requests during a boot use ports that no later request does.
+ */
+async function withOtherClientPorts(install: Installation, act: () => Promise<unknown>): Promise<void> {
+  const file = '/proc/sys/net/ipv4/ip_local_port_range';
+  const usual = await install.shell(`cat ${file}; echo 20000 29999 >${file}`);
+  try {
+    await act();
+  } finally {
+    await install.shell(`echo ${usual} >${file}`);
+  }
+}
+
 async function reboot(install: Installation): Promise<number> {
   await install.machine.cutPower();
   await install.machine.start();
   let seconds = 0;
-  await install.underTraffic(async () => {
+  const recover = async () => {
     seconds = await install.untilServed();
     await sleep(5_000);
-  });
+  };
+  await withOtherClientPorts(install, () => install.underTraffic(recover));
   return Math.round(seconds);
 }
 
@@ -174,17 +189,22 @@ const powerCut: Scenario = async (install) => {
 
 const noServers: Scenario = async (install) => {
   const scale = (replicas) => install.kubectl('scale', 'deployment/rendergate', ...OWN, `--replicas=${replicas}`);
-  await install.withoutLoss(async () => {
-    await scale(0);
-    await eventually(async () => assert.deepEqual(await unconfirmed(install), [true, true]));
-  });
-  const seconds = await reboot(install);
-  await install.withoutLoss(async () => {
+  try {
+    await install.withoutLoss(async () => {
+      await scale(0);
+      await eventually(async () => assert.deepEqual(await unconfirmed(install), [true, true]));
+    });
+    const seconds = await reboot(install);
+    await install.withoutLoss(async () => {
+      await scale(2);
+      await install.untilHealthy();
+      assert.deepEqual(await unconfirmed(install), [false, false]);
+    });
+    return `after a power cut, all hosts were served through cluster IPs in ${seconds} s`;
+  } finally {
+    // The next scenarios need servers, also after a failure.
     await scale(2);
-    await install.untilHealthy();
-    assert.deepEqual(await unconfirmed(install), [false, false]);
-  });
-  return `after a power cut, all hosts were served through cluster IPs in ${seconds} s`;
+  }
 };
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {

@@ -16,6 +16,8 @@ export interface Answer {
   readonly host: string;
   /** The HTTP status, and the exit code of curl. */
   readonly status: string;
+  /** If not, the request has never reached a proxy. */
+  readonly hasConnected: boolean;
   /** The name that the application gave, or undefined if the request failed. */
   readonly from: string | undefined;
 }
@@ -23,13 +25,14 @@ export interface Answer {
 /** Each request has its own connection, so curl never repeats one. */
 function curlArguments(address: string, { host, cookie }: Route): string {
   const headers = [`Host: ${host}.test`, 'Connection: close', ...(cookie === undefined ? [] : [`Cookie: ${cookie}`])];
-  const format = `|${address}|${host}|%{http_code}/%{exitcode}\\n`;
+  const format = `|${address}|${host}|%{http_code}/%{exitcode}|%{time_connect}\\n`;
   return `-sf -m 5 ${headers.map((header) => `-H '${header}'`).join(' ')} -w '${format}' http://${address}/`;
 }
 
 function parseAnswer(line: string): Answer {
-  const [body = '', address = '', host = '', status = ''] = line.split('|');
-  return { time: new Date(), address, host, status, from: status === '200/0' ? body.replace('from ', '') : undefined };
+  const [body = '', address = '', host = '', status = '', connectSeconds] = line.split('|');
+  const from = status === '200/0' ? body.replace('from ', '') : undefined;
+  return { time: new Date(), address, host, status, hasConnected: Number(connectSeconds) > 0, from };
 }
 
 /** Requests each route at each address about four times a second throughout `act`. */
