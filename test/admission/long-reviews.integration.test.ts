@@ -17,6 +17,9 @@ const READER = `<% const common = resources.sites.find('shop', 'shared')?.spec ?
 backend <%= item.metadata.name %>
   # <%= item.spec.line %> <%= common.refuses === item.spec.line ? 'refused' : (common.line ?? '') %>
 `;
+/** Once `shared` exists, the sites with a rank compete for one key. */
+const CLAIM = `<% const { rank } = item.spec;
+if (resources.sites.find('shop', 'shared') && rank) shared.publish('address', 'main', item.metadata.name, { rank }); %>`;
 /** A change of the site `global` needs a check of the whole text. */
 const MAIN = `global
   # <%= resources.sites.find('shop', 'global')?.spec.line ?? '' %>
@@ -28,10 +31,10 @@ defaults
 let world;
 afterEach(() => world.close());
 
-async function open({ readers = 3, scope = 'change' } = {}) {
+async function open({ readers = 3, scope = 'change', components = [] } = {}) {
   const checker = new ScriptedChecker();
   const config = renderConfig({
-    components: [component('site', READER)],
+    components: [component('site', READER), ...components],
     outputs: [output('haproxy.cfg', MAIN)],
     check: { scope, command: USUAL_COMMAND },
     admission: { renderTimeoutMs: 500 },
@@ -110,6 +113,17 @@ describe('a render that takes longer than the deadline and admission.renderTimeo
     expect(await send()).toMatchObject({ reason: 'continuing' });
     await world.store(site('r0', { line: 'repaired' }));
     expect(await untilJudged(send)).toMatchObject({ allowed: true });
+  });
+
+  it('does not warn of a takeover from an object that had won only in an earlier try', async () => {
+    await open({ readers: READERS, components: [component('claim', CLAIM, { group: 'claims' })] });
+    await world.store(site('r0', { line: 'r0', rank: '1' }));
+    await world.store(site('r1', { line: 'r1', rank: '2' }));
+    const send = () => tryCreate('shared', { line: 'new', spin: true });
+    expect(await send()).toMatchObject({ reason: 'continuing' });
+    // Without the reviewed object, this changes no template's result.
+    await world.store(site('r0', { line: 'r0' }));
+    expect(await untilJudged(send)).toMatchObject({ allowed: true, warnings: [] });
   });
 });
 
