@@ -9,7 +9,7 @@ import { startHaproxy } from '../test/support/haproxy.js';
 import { until } from '../test/support/until.js';
 import { usageOf } from './creation/process-usage.js';
 import { cluster, type Manifest, placeOf, TEAM_SIZE } from './data.js';
-import { isServed, MEMORY_MIB, startSmallProxy } from './small-proxy.js';
+import { failureOf, isServed, MEMORY_MIB, startSmallProxy } from './small-proxy.js';
 import { atMost, reported, type Row } from './table.js';
 import { rendered } from './throughput-rows.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
@@ -25,6 +25,9 @@ const CALLS = { concurrent: 50, each: 200, rounds: 3 };
 const { host } = placeOf(0);
 /** The first application of another namespace. */
 const NEIGHBOR = TEAM_SIZE;
+
+/** Why a request has failed, or undefined if it was served. */
+type Outcome = string | undefined;
 
 export async function overloadRows(): Promise<readonly Row[]> {
   return [...(await fullProxyRows()), ...(await uploadRows()), await ownConnectionRow()];
@@ -46,12 +49,12 @@ async function fullProxyRows(): Promise<Row[]> {
   const clients: Socket[] = [];
   try {
     await until(() => isServed(HTTP_PORT, '/v0', connected), 60_000, 'HAProxy');
-    const [probes, requests, memory] = [[] as boolean[], [] as boolean[], [] as number[]];
-    const neighbors: boolean[] = [];
+    const [probes, requests, memory] = [[] as Outcome[], [] as Outcome[], [] as number[]];
+    const neighbors: Outcome[] = [];
     const sample = async (path: string | undefined): Promise<void> => {
-      if (path !== undefined) neighbors.push(await isServed(HTTP_PORT, '/v0/page', false, placeOf(NEIGHBOR).host));
-      probes.push(await isServed(STATUS_PORT, '/healthz', false));
-      requests.push(await isServed(HTTP_PORT, '/v0', connected));
+      if (path !== undefined) neighbors.push(await failureOf(HTTP_PORT, '/v0/page', false, placeOf(NEIGHBOR).host));
+      probes.push(await failureOf(STATUS_PORT, '/healthz', false));
+      requests.push(await failureOf(HTTP_PORT, '/v0', connected));
     };
     for (const path of ['/v0/large', '/v0/events', undefined]) {
       for (let count = 1; count <= 2 * CLIENT_LIMIT; count++) {
@@ -66,18 +69,11 @@ async function fullProxyRows(): Promise<Row[]> {
     const metrics = await (await fetch(`http://127.0.0.1:${STATUS_PORT}/metrics?scope=global`)).text();
     const open = Number(/^haproxy_process_current_connections (\d+)/m.exec(metrics)?.[1]);
     if (!(open >= CLIENT_LIMIT)) throw new Error(`the proxy is not full: it has ${open} connections`);
-    const failed = (results: boolean[]): number => results.filter((result) => !result).length;
     const share = Math.max(...memory);
     return [
-      atMost('overload-failed-probes', failed(probes), 0, 'probes', `of ${probes.length}, at ${open} connections`),
-      atMost('overload-failed-requests', failed(requests), 0, 'requests', `of ${requests.length}, already connected`),
-      atMost(
-        'overload-failed-neighbor',
-        failed(neighbors),
-        0,
-        'requests',
-        `of ${neighbors.length}, on new connections`,
-      ),
+      failureRow('overload-failed-probes', probes, 'probes', `at ${open} connections`),
+      failureRow('overload-failed-requests', requests, 'requests', 'already connected'),
+      failureRow('overload-failed-neighbor', neighbors, 'requests', 'on new connections'),
       atMost('overload-memory', share, 100, '% of limit', `processes and socket buffers, of ${MEMORY_MIB} MiB`),
     ];
   } finally {
@@ -85,6 +81,12 @@ async function fullProxyRows(): Promise<Row[]> {
     for (const client of clients) client.destroy();
     pods.close().closeAllConnections();
   }
+}
+
+function failureRow(name: string, outcomes: readonly Outcome[], unit: string, what: string): Row {
+  const failures = outcomes.flatMap((failure, at) => (failure === undefined ? [] : `number ${at + 1}: ${failure}`));
+  const note = [`of ${outcomes.length}, ${what}`, ...failures.slice(0, 3)].join('; ');
+  return atMost(name, failures.length, 0, unit, note);
 }
 
 /** Reads the first bytes, so that it notices a refusal. */

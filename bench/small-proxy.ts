@@ -5,6 +5,7 @@ import { type Agent, get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { killGroup } from '../src/check/run-program.js';
+import { messageOf } from '../src/util/system-error.js';
 import { PROJECT_ROOT } from '../test/support/project.js';
 import { makeScratch } from '../test/support/scratch.js';
 import { usageOf } from './creation/process-usage.js';
@@ -38,20 +39,25 @@ export function startSmallProxy(release: string): SmallProxy {
   };
 }
 
-export async function isServed(
+export async function isServed(...request: Parameters<typeof failureOf>): Promise<boolean> {
+  return (await failureOf(...request)) === undefined;
+}
+
+/** Sends a GET, and returns why it has failed, if it has. */
+export async function failureOf(
   port: number,
   path: string,
   agent: Agent | false,
   site = placeOf(0).host,
-): Promise<boolean> {
+): Promise<string | undefined> {
   const signal = AbortSignal.timeout(PROBE_MS);
   try {
     const request = get({ host: '127.0.0.1', port, path, headers: { host: site }, agent, signal });
     const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
     await once(response.resume(), 'end');
-    return response.statusCode === 200;
-  } catch {
-    return false;
+    return response.statusCode === 200 ? undefined : `status ${response.statusCode}`;
+  } catch (error) {
+    return signal.aborted ? `no answer in ${PROBE_MS} ms` : messageOf(error);
   }
 }
 
