@@ -29,17 +29,17 @@ for (let at = 0; at < Number(count); at++) length += http.fetch('${ORIGIN}/' + (
 /** Known URLs are looked up by key: what a render replays counts, and not what others have read. */
 export function httpRows(): Promise<readonly Row[]> {
   lockdownThread();
-  const [one, hundred, thousand] = [1, 100, 1_000].map((urls) => replayTimes([{ from: 0, count: urls }]));
+  const alone = [1, 100, 1_000].map((urls) => [{ from: 0, count: urls }]);
   const others = Array.from({ length: 1_000 }, (_, from) => ({ from, count: 1 }));
-  const beside = replayTimes(others);
+  const [one = [], hundred = [], thousand = [], beside = []] = timesInTurn([...alone, others].map(replayTimer));
   const note = 'JIT warm; one changed object, whose instance reads them all again';
   return Promise.resolve([
-    reported('http-replay-1-ms', median(one ?? []), 'ms', note),
-    reported('http-replay-100-ms', median(hundred ?? []), 'ms', note),
-    reported('http-replay-1000-ms', median(thousand ?? []), 'ms', note),
+    reported('http-replay-1-ms', median(one), 'ms', note),
+    reported('http-replay-100-ms', median(hundred), 'ms', note),
+    reported('http-replay-1000-ms', median(thousand), 'ms', note),
     compared(
       'http-replay-beside-1000',
-      { ours: beside, theirs: one ?? [], unit: 'ms' },
+      { ours: beside, theirs: one, unit: 'ms' },
       { atMost: 3 },
       'one URL replayed beside 999 of others',
     ),
@@ -51,19 +51,29 @@ interface Reader {
   readonly count: number;
 }
 
-/** Milliseconds of renders in which the first reader's object has changed and no URL has. */
-function replayTimes(readers: readonly Reader[]): number[] {
+type Timer = (round: number) => number;
+
+/** The times of each timer, after the warm-up. */
+function timesInTurn(timers: readonly Timer[]): number[][] {
+  const series = timers.map((timer) => ({ timer, times: [] as number[] }));
+  for (let round = 0; round < WARM_UP + ROUNDS; round++) {
+    for (const { timer, times } of series) times.push(timer(round));
+  }
+  return series.map(({ times }) => times.slice(WARM_UP));
+}
+
+/** Measures the milliseconds of a render in which the first reader's object has changed and no URL has. */
+function replayTimer(readers: readonly Reader[]): Timer {
   const renderer = rendererOf(configOf());
   renderer.stores.apply(readers.map((reader) => ingressOf(reader, 0)));
   const first = renderer.reconcile({ timeoutMs: undefined });
   // One suspension for each URL that an instance comes to; all of them are told at once here.
   if (first.kind === 'suspended') renderer.supply(answers(1_000));
   reconcile(renderer);
-  const times = Array.from({ length: WARM_UP + ROUNDS }, (_, round) => {
+  return (round) => {
     renderer.stores.apply([ingressOf(readers[0] as Reader, round + 1)]);
     return timed(() => renderer.renders.release(reconcile(renderer).render));
-  });
-  return times.slice(WARM_UP);
+  };
 }
 
 function rendererOf(config: RenderConfig): Renderer {

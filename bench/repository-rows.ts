@@ -1,49 +1,56 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dump } from 'js-yaml';
 import { findProgram } from '../src/check/find-program.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { commit, repository } from '../test/support/git.js';
+import { makeScratch } from '../test/support/scratch.js';
+import { compared, MIN_PAIRS } from './comparison.js';
 import { median } from './statistics.js';
-import { atMost, reported, type Row, skipped } from './table.js';
+import { reported, type Row, skipped } from './table.js';
 
 type Files = Record<string, string>;
 
 const FILES_PER_APP = 8;
 const APPS_PER_TEAM = 10;
-const RUNS = 3;
 
 /** Times `diff --git` as a whole process, on a pull request that changes a route and a release. */
 export function repositoryRows(): readonly Row[] {
   if (findProgram('kustomize', process.env['PATH']).kind === 'missing')
     return ['repository-2000-s', 'repository-2000-to-200'].map((name) => skipped(name, 'kustomize is not on PATH'));
-  const [small, large] = [secondsFor(200), secondsFor(2_000)];
-  const note = `median of ${RUNS} processes; a Flux Kustomization with a base and an overlay for every ${FILES_PER_APP} files`;
-  return [
-    reported('repository-2000-s', large, 's', note),
-    atMost('repository-2000-to-200', large / small, 10, 'x', `200 files took ${small.toFixed(1)} s`),
-  ];
+  const scratch = makeScratch();
+  try {
+    const small = pullRequest(scratch.folder('small'), 200);
+    const large = pullRequest(scratch.folder('large'), 2_000);
+    const pairs = { ours: [] as number[], theirs: [] as number[], unit: 's' };
+    for (let pair = 0; pair < MIN_PAIRS; pair++) {
+      pairs.theirs.push(diffSeconds(small));
+      pairs.ours.push(diffSeconds(large));
+    }
+    const note = `a Flux Kustomization with a base and an overlay for every ${FILES_PER_APP} files`;
+    return [
+      reported('repository-2000-s', median(pairs.ours), 's', note),
+      compared('repository-2000-to-200', pairs, { atMost: 10 }, 'whole processes'),
+    ];
+  } finally {
+    scratch.remove();
+  }
 }
 
-function secondsFor(files: number): number {
-  const root = mkdtempSync(join(tmpdir(), 'rg-bench-repository-'));
-  try {
-    repository(root, cluster(files / FILES_PER_APP));
-    commit(root, { ...application(0, 'moved'), ...application(1, 'moved') });
-    const args = [join(packageRoot(), 'dist/bin/rendergate.js'), 'diff', '--git', 'HEAD^', 'clusters/production'];
-    const times = Array.from({ length: RUNS }, () => {
-      const started = performance.now();
-      const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
-      if (status !== 0 || !stdout.includes('+ moved-0.example.com') || !stdout.includes('HelmRelease team-0/app-1'))
-        throw new Error(`expected the changed route and release: ${stdout}${stderr}`);
-      return (performance.now() - started) / 1000;
-    });
-    return median(times);
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+/** Makes `root` a repository whose last commit is the pull request, and returns it. */
+function pullRequest(root: string, files: number): string {
+  repository(root, cluster(files / FILES_PER_APP));
+  commit(root, { ...application(0, 'moved'), ...application(1, 'moved') });
+  return root;
+}
+
+function diffSeconds(root: string): number {
+  const args = [join(packageRoot(), 'dist/bin/rendergate.js'), 'diff', '--git', 'HEAD^', 'clusters/production'];
+  const started = performance.now();
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
+  if (status !== 0 || !stdout.includes('+ moved-0.example.com') || !stdout.includes('HelmRelease team-0/app-1'))
+    throw new Error(`expected the changed route and release: ${stdout}${stderr}`);
+  return (performance.now() - started) / 1000;
 }
 
 function object(apiVersion: string, kind: string, name: string, spec: object, namespace?: string): string {
