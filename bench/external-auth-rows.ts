@@ -102,14 +102,16 @@ export async function externalAuthRows(names: readonly string[]): Promise<readon
     const isUp = async (): Promise<boolean> =>
       Boolean(await send({ host: 'default.test' }, NGINX_PORT).catch(() => false));
     await until(isUp, 10_000, 'an answer of nginx');
-    return rowsOf(
-      Array.from({ length: ROUNDS }, () => ({
-        ours: requestRate(HTTP_PORT, 'app.test'),
-        nginx: requestRate(NGINX_PORT, 'default.test'),
-        keepalive: requestRate(NGINX_PORT, 'keepalive.test'),
-        open: requestRate(HTTP_PORT, 'open.test'),
-      })),
-    );
+    const rounds: Rates[] = [];
+    while (rounds.length < ROUNDS) {
+      rounds.push({
+        ours: await requestRate(HTTP_PORT, 'app.test'),
+        nginx: await requestRate(NGINX_PORT, 'default.test'),
+        keepalive: await requestRate(NGINX_PORT, 'keepalive.test'),
+        open: await requestRate(HTTP_PORT, 'open.test'),
+      });
+    }
+    return rowsOf(rounds);
   } finally {
     for (const stop of stops) await stop();
   }
@@ -142,6 +144,6 @@ function rendered(): string {
   return renderedProxy([nginxClass, ...service('shop', 'web', POD_PORT), ...ingresses], settings);
 }
 
-function requestRate(port: number, host: string): number {
+function requestRate(port: number, host: string): Promise<number> {
   return wrkRate(port, [`Host: ${host}`, `Cookie: ${COOKIE}`]);
 }

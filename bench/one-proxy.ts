@@ -5,6 +5,7 @@ import { CLI } from '../test/support/project.js';
 import type { Manifest } from './data.js';
 import { trafficConfig } from './tls/live-cluster.js';
 import { manifestDirectory, temporaryDirectory } from './tls/server.js';
+import { runWrk } from './wrk.js';
 
 /** Returns the directory of the output. */
 export function renderedProxy(objects: readonly object[], extraContext: object, program = CLI): string {
@@ -15,10 +16,13 @@ export function renderedProxy(objects: readonly object[], extraContext: object, 
   return output;
 }
 
-/** Requests per second. Throws if one fails. */
-export function wrkRate(port: number, headers: readonly string[], options: readonly string[] = []): number {
-  const args = ['-t1', '-c32', '-d2s', ...headers.flatMap((header) => ['-H', header]), ...options];
-  const report = execFileSync('wrk', [...args, `http://127.0.0.1:${port}/a`], { encoding: 'utf8' });
-  if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests with ${headers[0]} failed:\n${report}`);
-  return Number(/Requests\/sec:\s+(\S+)/.exec(report)?.[1]);
+/** Requests per second. Rejects if one fails. */
+export async function wrkRate(
+  port: number,
+  headers: readonly string[],
+  options: readonly string[] = [],
+): Promise<number> {
+  const headerOptions = headers.flatMap((header) => ['-H', header]);
+  const { perSecond } = await runWrk(`http://127.0.0.1:${port}/a`, [...headerOptions, ...options]);
+  return perSecond;
 }

@@ -41,7 +41,8 @@ export async function zoneRows(names: readonly string[]): Promise<readonly Row[]
       const proxy = await startHaproxy(output, { socket, variables: { RENDERGATE_ZONE: zone } });
       try {
         for (let round = 0; round < ROUNDS; round++)
-          for (const name of ['zoned', 'plain'] as const) rates[name].push(wrkRate(HTTP_PORT, [`Host: ${name}.test`]));
+          for (const name of ['zoned', 'plain'] as const)
+            rates[name].push(await wrkRate(HTTP_PORT, [`Host: ${name}.test`]));
         for (const [server, count] of await sessionsOf(socket)) {
           requests.all += count;
           if (!server.startsWith(`127.0.${zone}.`)) requests.leaving += count;

@@ -46,16 +46,13 @@ export async function jwtTrafficRows(names: readonly string[]): Promise<readonly
     if (verifier.stdout) await once(verifier.stdout, 'data');
     stops.push((await startHaproxy(path, { socket: join(path, 'pods.sock') })).stop);
     stops.push((await startHaproxy(rendered(jwks), { socket: join(path, 'proxy.sock') })).stop);
-    const rateOf = (name: string, users = 'returning'): number =>
+    const rateOf = (name: string, users = 'returning'): Promise<number> =>
       wrkRate(HTTP_PORT, [`Host: ${name}.test`], ['-s', join(path, `${users}.lua`)]);
     // The first run warms up the service.
-    rateOf('external');
-    const rounds = Array.from({ length: ROUNDS }, () => [
-      rateOf('jwt'),
-      rateOf('external'),
-      rateOf('jwt', 'unseen'),
-      rateOf('open'),
-    ]);
+    await rateOf('external');
+    const rounds: number[][] = [];
+    while (rounds.length < ROUNDS)
+      rounds.push([await rateOf('jwt'), await rateOf('external'), await rateOf('jwt', 'unseen'), await rateOf('open')]);
     const [own = [], external = [], unseen = [], open = []] = [0, 1, 2, 3].map((at) =>
       rounds.map((rates) => rates[at] ?? 0),
     );
