@@ -18,6 +18,16 @@ export const HEALTHY: Guarantees = {
   changeSeconds: LIMITS.change,
 };
 
+/** What both guarantee. */
+export function commonGuarantees(first: Guarantees, second: Guarantees): Guarantees {
+  return {
+    serves: first.serves && second.serves,
+    keepsPods: first.keepsPods && second.keepsPods,
+    withdrawalSeconds: Math.max(first.withdrawalSeconds, second.withdrawalSeconds),
+    changeSeconds: Math.max(first.changeSeconds, second.changeSeconds),
+  };
+}
+
 /** `staggerSeconds` is the time between the first failure and the last, which may start the limits again. */
 export function guaranteesOf(proxy: ProxyPod, outage: Outage, staggerSeconds: number): Guarantees {
   const { servers } = outage.install;

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Answer, type Route, ROUTES } from './applications.js';
-import { type Guarantees, HEALTHY } from './guarantees.js';
+import { commonGuarantees, type Guarantees, HEALTHY } from './guarantees.js';
 import { httpGet } from './http-get.js';
 import type { Exchange, Oracle } from './oracle.js';
 import { PORTS, type ProxyPod } from './pods.js';
@@ -43,8 +43,8 @@ export class Traffic {
       this.requests++;
       if (typeof exchange.result === 'string' || exchange.result.viaClusterIp) this.#direct.delete(route);
       else this.#direct.add(route);
-      // A request that spans the start or the end of an outage belongs to it.
-      const violation = this.oracle.judge(exchange, before === HEALTHY ? this.guarantees : before);
+      // A request that spans the start or the end of an outage belongs to it. One outage can follow another at once.
+      const violation = this.oracle.judge(exchange, commonGuarantees(before, this.guarantees));
       if (violation === undefined) continue;
       const what = `${route.name}, ${violation.rule}`;
       if (!this.#violations.has(what)) this.#violations.set(what, `${violation.detail} (time ${Date.now()})`);
