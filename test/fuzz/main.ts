@@ -67,7 +67,7 @@ function runAll(campaign: Campaign, options: Options): Failure | undefined {
     if (now - started > minutes * 60_000) return undefined;
     if (now - printed < PROGRESS_EVERY_MS) continue;
     printed = now;
-    console.log(`${at + 1} histories, ${campaign.tally.commits} commits`);
+    console.error(`${at + 1} histories, ${campaign.tally.commits} commits`);
   }
   return undefined;
 }
