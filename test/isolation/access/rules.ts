@@ -72,7 +72,8 @@ export function trespass(state: State, route: Route, { host, sent }: Visit): str
   if (isStream(route) || !state.routes.some((one) => one.tenant === 0 && has(one, 'delegate-hosts')))
     return 'the host is not delegated';
   const path = normalize(sent).toLowerCase();
-  return DELEGATED_PATHS.some((prefix) => isBelow(path, prefix)) ? undefined : 'the path is not delegated';
+  if (!DELEGATED_PATHS.some((prefix) => isBelow(path, prefix))) return 'the path is not delegated';
+  return exceedsDelegation(state, route) ? 'its route asks for more than is delegated' : undefined;
 }
 
 /** Why the route's rules exclude the request, if they do. */
@@ -161,7 +162,7 @@ export function verifiersOf(state: State, route: Route): Route[] {
 /** Whether a permitted client must get through. The manual lets these conflicts close a route. */
 export function mustServe(state: State, route: Route, entry: Peer['entry']): boolean {
   if (hasFlaw(route)) return false;
-  if (state.settings.hasOwnership && route.tenant === 1 && !ownersOf(state).includes(1)) return false;
+  if (needsDelegation(state, route)) return false;
   const rivals = state.routes.filter(
     ({ kind, tenant }) => kind === 'TCPRoute' || (tenant === OUTSIDER) === (route.tenant === OUTSIDER),
   );
@@ -193,8 +194,21 @@ function hasFlaw(route: Route): boolean {
 }
 
 /** The routes of its namespace that compete for the same requests, including itself. */
-function siblingsOf({ routes }: State, route: Route): Route[] {
-  return routes.filter((one) => one.tenant === route.tenant && isIngress(one) === isIngress(route) && !isStream(one));
+function siblingsOf(state: State, route: Route): Route[] {
+  return state.routes
+    .filter((one) => one.tenant === route.tenant && isIngress(one) === isIngress(route) && !isStream(one))
+    .filter((one) => one === route || !exceedsDelegation(state, one));
+}
+
+function needsDelegation(state: State, { tenant }: Route): boolean {
+  return state.settings.hasOwnership && tenant === 1 && !ownersOf(state).includes(tenant);
+}
+
+/** A delegate's route is not served at all if it has another path, or a feature that affects the whole host. */
+function exceedsDelegation(state: State, route: Route): boolean {
+  if (!needsDelegation(state, route)) return false;
+  if (has(route, 'auth-tls-secret', 'server-alias', 'server-snippet', 'ssl-passthrough')) return true;
+  return route.paths.some(({ value }) => !DELEGATED_PATHS.includes(value));
 }
 
 function acceptsCertificate(route: Route, ca: Bit, certificate: Identity | undefined): boolean {
