@@ -98,8 +98,9 @@ function normalized({ target, location, ...rest }: Outcome): Outcome {
   return { ...rest, target: target && plain(target), location: location && plain(location.replace('/./', '/')) };
 }
 
+/** The path by which both proxies choose a route. */
 function pathOf(target: string): string {
-  return plain(target.replace(/\?.*/, ''));
+  return plain(target.replace(/\?.*/, '')).replaceAll('/./', '/');
 }
 
 /** Node.js reads the bytes of a header as Latin-1. */
