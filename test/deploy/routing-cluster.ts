@@ -71,6 +71,7 @@ export const ingresses = [
   native('unusable', paths('costly.test', { '/secret/(?<id>.*)': 'web' }), { ...REGEX, ...RESTRICTED }),
   single('literal', {}, '/api'),
   single('same', { 'rewrite-target': '/' }),
+  nginx('partly', paths('partly.test', { '/kept': 'web', '/old': 'web' }), { 'rewrite-target': '/kept' }),
   single('whole', { 'rewrite-target': '/', 'x-forwarded-prefix': '/app' }, '/app'),
   single('files', { 'rewrite-target': '/public/$2', 'x-forwarded-prefix': '/$1' }, '/(files)(.*)'),
   single('query', { 'rewrite-target': '/find?q=$1' }, '/(.*)'),

@@ -28,6 +28,10 @@ export function rewritesOf(
   return { rewrites, requestHeaders };
 }
 
+export function hasEffect({ target, redirect, forwardedPrefix }: Capture): boolean {
+  return Boolean(target || redirect || forwardedPrefix);
+}
+
 function captureOf({ rewriteTarget, forwardedPrefix, nginx }: Settings, regex: string, path: number): Capture {
   const target = rewriteTarget === regex ? undefined : rewriteTarget;
   return {
