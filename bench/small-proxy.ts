@@ -1,11 +1,10 @@
 import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { symlinkSync } from 'node:fs';
-import { type Agent, get, type IncomingMessage } from 'node:http';
+import type { Agent } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { killGroup } from '../src/check/run-program.js';
-import { messageOf } from '../src/util/system-error.js';
+import { httpGet } from '../test/outage/http-get.js';
 import { PROJECT_ROOT } from '../test/support/project.js';
 import { makeScratch } from '../test/support/scratch.js';
 import { usageOf } from './creation/process-usage.js';
@@ -50,15 +49,12 @@ export async function failureOf(
   agent: Agent | false,
   site = placeOf(0).host,
 ): Promise<string | undefined> {
-  const signal = AbortSignal.timeout(PROBE_MS);
-  try {
-    const request = get({ host: '127.0.0.1', port, path, headers: { host: site }, agent, signal });
-    const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
-    await once(response.resume(), 'end');
-    return response.statusCode === 200 ? undefined : `status ${response.statusCode}`;
-  } catch (error) {
-    return signal.aborted ? `no answer in ${PROBE_MS} ms` : messageOf(error);
-  }
+  const { status, body } = await httpGet(`http://127.0.0.1:${port}${path}`, PROBE_MS, {
+    headers: { host: site },
+    agent,
+  });
+  if (status === 200) return undefined;
+  return status === 0 ? body : `status ${status}`;
 }
 
 /** The kernel charges the buffers of HAProxy's sockets to its container: received, queued and reserved bytes. */
