@@ -16,6 +16,23 @@ const ERROR_RATE = 1 / 16;
 /** With fewer, even the most extreme pair errs more often than that. */
 export const MIN_PAIRS = 4;
 
+/** Measures each side once in every round. The first `warmUp` of the rounds do not count. */
+export async function sampleInTurn<Name extends string, Side>(
+  sides: Record<Name, Side>,
+  measure: (side: Side, round: number) => number | Promise<number>,
+  rounds: number,
+  warmUp = 0,
+): Promise<Record<Name, number[]>> {
+  const samples = {} as Record<Name, number[]>;
+  for (let round = 0; round < rounds; round++) {
+    for (const name of Object.keys(sides) as Name[]) {
+      const value = await measure(sides[name], round);
+      if (round >= warmUp) (samples[name] ??= []).push(value);
+    }
+  }
+  return samples;
+}
+
 /** The median ratio of the pairs. It misses its bound only if its whole confidence interval does. */
 export function compared(name: string, { ours, theirs, unit }: Pairs, bound: Bound, note: string): Row {
   const ratios = ours.map((value, at) => value / (theirs[at] ?? Number.NaN));

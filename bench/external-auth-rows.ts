@@ -8,6 +8,7 @@ import { service } from '../test/support/objects.js';
 import { send } from '../test/deploy/site.js';
 import { startHaproxy } from '../test/support/haproxy.js';
 import { until } from '../test/support/until.js';
+import { sampleInTurn } from './comparison.js';
 import { renderedProxy, wrkRate } from './one-proxy.js';
 import { median, medianRatio } from './statistics.js';
 import { reported, type Row, skipped } from './table.js';
@@ -102,28 +103,24 @@ export async function externalAuthRows(names: readonly string[]): Promise<readon
     const isUp = async (): Promise<boolean> =>
       Boolean(await send({ host: 'default.test' }, NGINX_PORT).catch(() => false));
     await until(isUp, 10_000, 'an answer of nginx');
-    const rounds: Rates[] = [];
-    while (rounds.length < ROUNDS) {
-      rounds.push({
-        ours: await requestRate(HTTP_PORT, 'app.test'),
-        nginx: await requestRate(NGINX_PORT, 'default.test'),
-        keepalive: await requestRate(NGINX_PORT, 'keepalive.test'),
-        open: await requestRate(HTTP_PORT, 'open.test'),
-      });
-    }
-    return rowsOf(rounds);
+    const targets = {
+      ours: { port: HTTP_PORT, host: 'app.test' },
+      nginx: { port: NGINX_PORT, host: 'default.test' },
+      keepalive: { port: NGINX_PORT, host: 'keepalive.test' },
+      open: { port: HTTP_PORT, host: 'open.test' },
+    };
+    return rowsOf(await sampleInTurn(targets, ({ port, host }) => requestRate(port, host), ROUNDS));
   } finally {
     for (const stop of stops) await stop();
   }
 }
 
-type Rates = Record<'ours' | 'nginx' | 'keepalive' | 'open', number>;
+type Rates = Record<'ours' | 'nginx' | 'keepalive' | 'open', number[]>;
 
-function rowsOf(rounds: readonly Rates[]): Row[] {
-  const of = (name: keyof Rates): number[] => rounds.map((round) => round[name]);
-  const ratio = (other: keyof Rates): number => medianRatio(of('ours'), of(other));
+function rowsOf(rates: Rates): Row[] {
+  const ratio = (other: keyof Rates): number => medianRatio(rates.ours, rates[other]);
   const note = (other: keyof Rates, what: string): string =>
-    `${Math.round(median(of('ours')))} against ${Math.round(median(of(other)))} requests/s; ${what}`;
+    `${Math.round(median(rates.ours))} against ${Math.round(median(rates[other]))} requests/s; ${what}`;
   const byDefault = "nginx's auth_request with a connection for each check, the default of ingress-nginx";
   return [
     reported('external-auth-to-nginx', ratio('nginx'), 'x', note('nginx', byDefault)),

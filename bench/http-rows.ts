@@ -10,7 +10,7 @@ import { HttpStore } from '../src/store/http-store.js';
 import { createCompartment, lockdownThread } from '../src/template/compartment.js';
 import { compileAll } from '../src/template/compile-all.js';
 import { TemplateHost } from '../src/template/template-host.js';
-import { compared } from './comparison.js';
+import { compared, sampleInTurn } from './comparison.js';
 import { reconcile, shippedConfig } from './engine.js';
 import { median, timed } from './statistics.js';
 import { reported, type Row } from './table.js';
@@ -27,13 +27,18 @@ for (let at = 0; at < Number(count); at++) length += http.fetch('${ORIGIN}/' + (
 `;
 
 /** Known URLs are looked up by key: what a render replays counts, and not what others have read. */
-export function httpRows(): Promise<readonly Row[]> {
+export async function httpRows(): Promise<readonly Row[]> {
   lockdownThread();
-  const alone = [1, 100, 1_000].map((urls) => [{ from: 0, count: urls }]);
-  const others = Array.from({ length: 1_000 }, (_, from) => ({ from, count: 1 }));
-  const [one = [], hundred = [], thousand = [], beside = []] = timesInTurn([...alone, others].map(replayTimer));
+  const timers = {
+    one: replayTimer([{ from: 0, count: 1 }]),
+    hundred: replayTimer([{ from: 0, count: 100 }]),
+    thousand: replayTimer([{ from: 0, count: 1_000 }]),
+    beside: replayTimer(Array.from({ length: 1_000 }, (_, from) => ({ from, count: 1 }))),
+  };
+  const times = await sampleInTurn(timers, (timer, round) => timer(round), WARM_UP + ROUNDS, WARM_UP);
+  const { one, hundred, thousand, beside } = times;
   const note = 'JIT warm; one changed object, whose instance reads them all again';
-  return Promise.resolve([
+  return [
     reported('http-replay-1-ms', median(one), 'ms', note),
     reported('http-replay-100-ms', median(hundred), 'ms', note),
     reported('http-replay-1000-ms', median(thousand), 'ms', note),
@@ -43,7 +48,7 @@ export function httpRows(): Promise<readonly Row[]> {
       { atMost: 3 },
       'one URL replayed beside 999 of others',
     ),
-  ]);
+  ];
 }
 
 interface Reader {
@@ -51,19 +56,8 @@ interface Reader {
   readonly count: number;
 }
 
-type Timer = (round: number) => number;
-
-/** The times of each timer, after the warm-up. */
-function timesInTurn(timers: readonly Timer[]): number[][] {
-  const series = timers.map((timer) => ({ timer, times: [] as number[] }));
-  for (let round = 0; round < WARM_UP + ROUNDS; round++) {
-    for (const { timer, times } of series) times.push(timer(round));
-  }
-  return series.map(({ times }) => times.slice(WARM_UP));
-}
-
 /** Measures the milliseconds of a render in which the first reader's object has changed and no URL has. */
-function replayTimer(readers: readonly Reader[]): Timer {
+function replayTimer(readers: readonly Reader[]): (round: number) => number {
   const renderer = rendererOf(configOf());
   renderer.stores.apply(readers.map((reader) => ingressOf(reader, 0)));
   const first = renderer.reconcile({ timeoutMs: undefined });

@@ -5,7 +5,7 @@ import { findProgram } from '../src/check/find-program.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { commit, repository } from '../test/support/git.js';
 import { makeScratch } from '../test/support/scratch.js';
-import { compared, MIN_PAIRS } from './comparison.js';
+import { compared, MIN_PAIRS, sampleInTurn } from './comparison.js';
 import { median } from './statistics.js';
 import { reported, type Row, skipped } from './table.js';
 
@@ -15,18 +15,15 @@ const FILES_PER_APP = 8;
 const APPS_PER_TEAM = 10;
 
 /** Times `diff --git` as a whole process, on a pull request that changes a route and a release. */
-export function repositoryRows(): readonly Row[] {
+export async function repositoryRows(): Promise<readonly Row[]> {
   if (findProgram('kustomize', process.env['PATH']).kind === 'missing')
     return ['repository-2000-s', 'repository-2000-to-200'].map((name) => skipped(name, 'kustomize is not on PATH'));
   const scratch = makeScratch();
   try {
     const small = pullRequest(scratch.folder('small'), 200);
     const large = pullRequest(scratch.folder('large'), 2_000);
-    const pairs = { ours: [] as number[], theirs: [] as number[], unit: 's' };
-    for (let pair = 0; pair < MIN_PAIRS; pair++) {
-      pairs.theirs.push(diffSeconds(small));
-      pairs.ours.push(diffSeconds(large));
-    }
+    const seconds = await sampleInTurn({ small, large }, diffSeconds, MIN_PAIRS);
+    const pairs = { ours: seconds.large, theirs: seconds.small, unit: 's' };
     const note = `a Flux Kustomization with a base and an overlay for every ${FILES_PER_APP} files`;
     return [
       reported('repository-2000-s', median(pairs.ours), 's', note),

@@ -10,7 +10,7 @@ import { routeCluster } from '../src/tools/bench/generate/routes.js';
 import { startHaproxy } from '../test/support/haproxy.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';
-import { compared } from './comparison.js';
+import { compared, sampleInTurn } from './comparison.js';
 import { usageOf } from './creation/process-usage.js';
 import { cluster, type Manifest, placeOf } from './data.js';
 import { answeringApplication, gatewayPort } from './routes/traffic.js';
@@ -178,14 +178,11 @@ function lastHeaderMatch(output: string): number {
   return Number(number);
 }
 
-export async function interleavedRates<Name extends string>(
+export function interleavedRates<Name extends string>(
   named: Record<Name, Load>,
   rounds = ROUNDS,
 ): Promise<Record<Name, number[]>> {
-  const rates = {} as Record<Name, number[]>;
-  for (let round = 0; round < rounds; round++)
-    for (const name of Object.keys(named) as Name[]) (rates[name] ??= []).push(await requestRate(named[name]));
-  return rates;
+  return sampleInTurn(named, requestRate, rounds);
 }
 
 export function rendered(objects: readonly Manifest[], extraContext: object = {}): string {

@@ -8,6 +8,7 @@ import { findProgram } from '../../src/check/find-program.js';
 import { jwksOf, makeKey, OWN_KEYS, type SigningKey, tokenOf } from '../../test/deploy/jwt/tokens.js';
 import { startHaproxy } from '../../test/support/haproxy.js';
 import { ingress, ingressClass, rule, secret, service } from '../../test/support/objects.js';
+import { sampleInTurn } from '../comparison.js';
 import { renderedProxy, wrkRate } from '../one-proxy.js';
 import { median, medianRatio } from '../statistics.js';
 import { reported, type Row, skipped } from '../table.js';
@@ -50,12 +51,13 @@ export async function jwtTrafficRows(names: readonly string[]): Promise<readonly
       wrkRate(HTTP_PORT, [`Host: ${name}.test`], ['-s', join(path, `${users}.lua`)]);
     // The first run warms up the service.
     await rateOf('external');
-    const rounds: number[][] = [];
-    while (rounds.length < ROUNDS)
-      rounds.push([await rateOf('jwt'), await rateOf('external'), await rateOf('jwt', 'unseen'), await rateOf('open')]);
-    const [own = [], external = [], unseen = [], open = []] = [0, 1, 2, 3].map((at) =>
-      rounds.map((rates) => rates[at] ?? 0),
-    );
+    const loads = {
+      own: () => rateOf('jwt'),
+      external: () => rateOf('external'),
+      unseen: () => rateOf('jwt', 'unseen'),
+      open: () => rateOf('open'),
+    };
+    const { own, external, unseen, open } = await sampleInTurn(loads, (load) => load(), ROUNDS);
     const note = (other: number[], what: string): string =>
       `${Math.round(median(own))} against ${Math.round(median(other))} requests/s; ${what}`;
     return [

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { type ServeOptions, startServe } from '../../test/support/server.js';
 import { until } from '../../test/support/until.js';
 import type { Manifest } from '../data.js';
-import { compared } from '../comparison.js';
+import { compared, sampleInTurn } from '../comparison.js';
 import { reviewOf, verdictOf } from '../review-request.js';
 import { median, medianRatio } from '../statistics.js';
 import { atMost, reported, type Row } from '../table.js';
@@ -89,15 +89,8 @@ async function coldStart(
 }
 
 /** Alternates between the reviews, so that whatever slows the machine slows each of them. */
-export async function interleaved<Name extends string>(reviews: Record<Name, Review>): Promise<Record<Name, number[]>> {
-  const times = {} as Record<Name, number[]>;
-  for (let round = 0; round < SPARE; round++) {
-    for (const name of Object.keys(reviews) as Name[]) {
-      const ms = await reviews[name](round);
-      if (round >= WARM_UP) (times[name] ??= []).push(ms);
-    }
-  }
-  return times;
+export function interleaved<Name extends string>(reviews: Record<Name, Review>): Promise<Record<Name, number[]>> {
+  return sampleInTurn(reviews, (review, round) => review(round), SPARE, WARM_UP);
 }
 
 export function allowed(server: Server, size: number): Review {
