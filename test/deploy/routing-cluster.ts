@@ -72,6 +72,8 @@ export const ingresses = [
   single('literal', {}, '/api'),
   single('same', { 'rewrite-target': '/' }),
   nginx('partly', paths('partly.test', { '/kept': 'web', '/old': 'web' }), { 'rewrite-target': '/kept' }),
+  native('kept', paths('kept.test', { '/': 'web', '/old': 'web' }), { 'rewrite-target': '/', 'deny-paths': '/secret' }),
+  native('kept-canary', paths('kept.test', { '/': 'next' }), { canary: 'true', 'canary-weight': '100' }),
   single('whole', { 'rewrite-target': '/', 'x-forwarded-prefix': '/app' }, '/app'),
   single('files', { 'rewrite-target': '/public/$2', 'x-forwarded-prefix': '/$1' }, '/(files)(.*)'),
   single('query', { 'rewrite-target': '/find?q=$1' }, '/(.*)'),
