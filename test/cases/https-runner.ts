@@ -74,7 +74,10 @@ class HttpsRun {
       const posted = await this.post(review).finally(() => this.world.shim.restore());
       await this.release();
       if (review.stored === true) await this.store(posted);
-      judged.push({ answer: posted.answer, failures: await this.judge(review.expect ?? {}, posted.answer) });
+      const failures = await this.judge(review.expect ?? {}, posted.answer);
+      judged.push({ answer: posted.answer, failures });
+      // Later reviews build on the stored object. An error about its absence would hide the cause.
+      if (review.stored === true && failures.length > 0) break;
     }
     return judged;
   }
