@@ -68,7 +68,11 @@ class OfflineRun {
   async run(): Promise<string[]> {
     const reviews = this.world.case.reviews.filter(isForOffline);
     const judged: Judged[] = [];
-    for (const group of groupReviews(reviews)) judged.push(...(await this.runGroup(group)));
+    for (const group of groupReviews(reviews)) {
+      judged.push(...(await this.runGroup(group)));
+      // Later reviews build on the stored objects. An error about their absence would hide the cause.
+      if (judged.some(({ failures }, index) => reviews[index]?.stored === true && failures.length > 0)) break;
+    }
     const numbered = judged.flatMap(({ failures }, index) =>
       failures.map((failure) => `review ${index + 1}: ${failure}`),
     );
