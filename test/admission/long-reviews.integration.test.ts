@@ -31,7 +31,7 @@ defaults
 let world;
 afterEach(() => world.close());
 
-async function open({ readers = 3, scope = 'change', components = [] } = {}) {
+async function open({ readers = 3, scope = 'change', components = [], buildsGraph = true } = {}) {
   const checker = new ScriptedChecker();
   const config = renderConfig({
     components: [component('site', READER), ...components],
@@ -41,6 +41,9 @@ async function open({ readers = 3, scope = 'change', components = [] } = {}) {
   });
   const objects = Array.from({ length: readers }, (_, at) => site(`r${at}`, { line: `r${at}` }));
   world = await openRooted({ config, objects, checker });
+  // A server builds the graph while HAProxy checks the first render. This checker answers at once, so the build would
+  // take a varying share of the first review's half second.
+  if (buildsGraph) await world.runtime.host.request('graphProfile', null);
   return checker;
 }
 
@@ -93,6 +96,14 @@ describe('a render that takes longer than the deadline and admission.renderTimeo
     await world.store(site('r0', { line: 'moved' }));
     expect((await world.runtime.host.request('acceptedFiles', null))[0].text).toContain('moved');
     expect(await send()).toMatchObject({ reason: 'continuing' });
+  });
+
+  it('goes on at its retry if its first try has to wait for the graph of the first render', async () => {
+    await open({ readers: 20 * READERS, buildsGraph: false });
+    const spec = { line: 'new', spin: true };
+    expect(await tryCreate('shared', spec)).toMatchObject({ allowed: false, code: 504, retryAfterSeconds: 1 });
+    expect(await post(world, 'other', { line: 'other' }, { user: 'developer' })).toMatchObject({ reason: 'passed' });
+    expect(await tryCreate('shared', spec)).toMatchObject({ reason: 'continuing' });
   });
 
   it.each([
