@@ -229,8 +229,12 @@ describe('kubectl with the webhook on a real kube-apiserver', () => {
     // The render waits for a URL, which answers when each kubectl was told to come again.
     const names = ['cold-apply', 'cold-server-side', 'cold-create'];
     const origin = await TextServer.start();
+    let reasonsDuringRender;
     origin.answers.set('/slow', (_, response) => {
-      void until(() => names.every((name) => reviews(`shop/${name}`).length > 0)).then(() => response.end('now'));
+      void until(() => names.every((name) => reviews(`shop/${name}`).length > 0)).then(() => {
+        reasonsDuringRender ??= new Set(names.flatMap((name) => reviews(`shop/${name}`)).map(({ reason }) => reason));
+        response.end('now');
+      });
     });
     const values: ConfigChanges['values'] = [
       [['admission', 'budget'], '1s'],
@@ -259,13 +263,10 @@ describe('kubectl with the webhook on a real kube-apiserver', () => {
       expect(verdicts[0]).toBe('unjudged 503 cold');
       // On a slow machine the first checks take longer than the short budget, too.
       for (const verdict of verdicts.slice(0, -1)) expect(verdict).toMatch(/^unjudged 50[34] /);
-      expect(verdicts.at(-1)).toMatch(/^allowed 200 /);
+      // Both reasons mean that HAProxy has checked a render with the change.
+      expect(verdicts.at(-1)).toMatch(/^allowed 200 (passed|known)$/);
     }
-    // A review whose answer nobody awaits any more judges nothing, so each was admitted after the first render.
-    const at = (matches: (line: LogLine) => boolean): number => server.log.lines.findIndex(matches);
-    expect(at(({ msg }) => msg === 'published')).toBeLessThan(
-      at(({ msg, verdict }) => msg === 'review' && verdict === 'allowed'),
-    );
+    expect(reasonsDuringRender).toEqual(new Set(['cold']));
     await until(() => isServed('cold-apply.example.com') && isServed('cold-create.example.com'));
     await origin.close();
   });
