@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Agent, createServer, request } from 'node:http';
-import { connect as connectHttp2 } from 'node:http2';
+import { connect as connectHttp2, constants } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
@@ -8,6 +8,7 @@ import { closeAtEnd } from '../support/cleanup.js';
 import { makeCa, revoke, sign } from '../support/client-pairs.js';
 import { listen } from '../support/listen.js';
 import { ingressClass, secret, service, tlsSecret } from '../support/objects.js';
+import { eventually } from '../support/until.js';
 import { gateway, gatewayClass, httpRoute, prefixRule, referenceGrant } from './gateway-objects.js';
 import { LiveSite } from './live-site.js';
 import { terminatingListener } from './streams/objects.js';
@@ -66,6 +67,14 @@ function overHttp1(port, host, identity = {}) {
   };
 }
 
+/** Gives the status of a new stream, or the code with which it was reset. */
+function outcomeOn(session) {
+  return once(session.request().resume(), 'response').then(
+    ([headers]) => headers[':status'],
+    (error) => error.message.replace('Stream closed with error code NGHTTP2_', ''),
+  );
+}
+
 /** Like overHttp1, for a client that ignores GOAWAY and keeps its connection alive with an upload. */
 async function overHttp2(port, host, identity) {
   const socket = open(port, host, { ...identity, ALPNProtocols: ['h2'] });
@@ -79,11 +88,16 @@ async function overHttp2(port, host, identity) {
   });
   const session = connectHttp2(`https://${host}`, { createConnection: () => filtered });
   closeAtEnd(() => session.destroy());
-  await once(
-    session.request({ ':method': 'POST' }).on('error', () => undefined),
-    'response',
-  );
-  return async () => (await once(session.request().resume(), 'response'))[0][':status'];
+  const upload = session.request({ ':method': 'POST' }).on('error', () => undefined);
+  await once(upload, 'response');
+  return { ask: () => outcomeOn(session), finishUpload: () => text(upload.end()) };
+}
+
+/** Reloads, and ends the old worker's grace period of 3 seconds. */
+async function replaceWorker(output) {
+  const [old] = (await site.master.state()).workers;
+  await site.deploy(output);
+  await site.ask(`experimental-mode on; @!${old} set var proc.grace_ends var(proc.grace_ends),sub(3)`);
 }
 
 beforeAll(async () => site.start(await site.render(common)));
@@ -108,7 +122,8 @@ test.each([
   const port = site.ports[portName];
   await site.deploy(await site.render([...common, ...before]));
   const next = await site.render([...common, ...after]);
-  const trusted = [overHttp1(port, 'shop.test', client), await overHttp2(port, 'shop.test', client)];
+  const http2 = await overHttp2(port, 'shop.test', client);
+  const trusted = [overHttp1(port, 'shop.test', client), http2.ask];
   const neighbour = overHttp1(site.ports.https, 'neighbour.test');
   const statuses = () => Promise.all([...trusted, neighbour].map((ask) => ask()));
   const { session } = await visit(port, { servername: 'shop.test', ...client });
@@ -117,11 +132,28 @@ test.each([
   expect([resumed.isResumed, resumed.body]).toEqual([true, expect.stringContaining('served')]);
   expect(await statuses()).toEqual([200, 200, 200]);
 
-  const [old] = (await site.master.state()).workers;
-  await site.deploy(next);
-  // Ends the grace period of 3 seconds.
-  await site.ask(`experimental-mode on; @!${old} set var proc.grace_ends var(proc.grace_ends),sub(3)`);
-  expect(await statuses()).toEqual([307, 421, 200]);
+  await replaceWorker(next);
+  expect(await statuses()).toEqual([307, 'REFUSED_STREAM', 200]);
+  expect(await http2.finishUpload()).toBe('served');
   for (const again of [session, resumed.session])
     expect((await visit(port, { servername: 'shop.test', ...client, session: again })).body).not.toContain('served');
+});
+
+test.each([
+  ['https', withIngress('former'), withIngress('current')],
+  ['gateway', withGateway({ name: 'former' }), withGateway({ name: 'current' })],
+])("a browser's spare connection to the port %s has to repeat its first request", async (portName, before, after) => {
+  const settings = { jsonAccessLog: true, defaults: { 'timeout http-request': '60s' } };
+  await site.deploy(await site.render([...common, ...before], settings));
+  const next = await site.render([...common, ...after], settings);
+  const spare = open(site.ports[portName], 'shop.test', { ...client, ALPNProtocols: ['h2'] });
+  await once(spare, 'secureConnect');
+  await replaceWorker(next);
+  const logStart = site.master.printed().length;
+
+  const session = connectHttp2('https://shop.test', { createConnection: () => spare });
+  const goaway = once(session, 'goaway');
+  expect(await outcomeOn(session)).toBe('REFUSED_STREAM');
+  expect((await goaway)[0]).toBe(constants.NGHTTP2_NO_ERROR);
+  await eventually(() => expect(site.master.printed().slice(logStart)).toMatch(/"status":-1,.*"reason":"reload"/));
 });

@@ -180,8 +180,12 @@ const origin = await listen(
 
     await deploy([...objects({ validation: VALIDATION }), ...app({ 'auth-tls-secret': 'ca' })]);
     for (const entry of ENTRIES) {
-      // The old worker may still have the browser's connection.
-      await until(async () => (await visit(entry)) !== '200 not asked h3', 30_000);
+      await until(async () => {
+        const answer = await visit(entry);
+        // For 3 seconds, the old worker may answer on the browser's connection or on a spare one.
+        expect(answer).toMatch(/^200 (not asked h[23]|SUCCESS h2)$/);
+        return answer === '200 SUCCESS h2';
+      }, 30_000);
       for (let left = 3; left > 0; left--) expect(await visit(entry)).toBe('200 SUCCESS h2');
     }
   });
