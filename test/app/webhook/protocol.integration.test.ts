@@ -12,10 +12,11 @@ const BUDGET_MS = 3_000;
 let shop: Shop;
 
 beforeAll(async () => {
-  // Reviews that wait for the checker would be shed before their deadline.
+  // Reviews that wait for the checker would be shed before their deadline. Seven are sent at once, an earlier one can
+  // continue beside them, and one slot is for reconciliation.
   shop = await openShop([
     [['admission', 'budget'], `${BUDGET_MS}ms`],
-    [['check', 'concurrency'], 8],
+    [['check', 'concurrency'], 9],
   ]);
 }, 60_000);
 
@@ -224,7 +225,8 @@ describe('a request', () => {
 describe('the deadline of a request', () => {
   const totalMs = async (timeout: string | undefined, name: string): Promise<number> => {
     const reply = await shop.review(ingress(name), {}, timeout);
-    expect(reply.status).toMatchObject({ code: 504, details: { retryAfterSeconds: expect.any(Number) } });
+    expect(`${reply.status?.code} ${reply.status?.message}`).toMatch(/^504 /);
+    expect(reply.status).toMatchObject({ details: { retryAfterSeconds: expect.any(Number) } });
     return Number((await shop.lineOf(reply))['totalMs']);
   };
 
