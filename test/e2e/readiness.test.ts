@@ -174,10 +174,10 @@ describe('three replicas on a real kube-apiserver', () => {
     expect(await probed()).toEqual(HOSTS);
 
     const [cold] = replicas as [ServeProcess];
-    registerWebhook(plane, webhookOf(cold, 1));
+    callThrough(cold);
     const { code, message } = await create(labelled('early'));
-    expect(code).toBe(503);
     for (const part of COLD_DENIAL) expect(message).toContain(part);
+    expect(code).toBe(503);
   });
 
   it('first render longer than the render timeout: one warning, then it commits and validates', async () => {

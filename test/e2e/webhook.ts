@@ -27,7 +27,7 @@ export function printedWebhook({ host, port, ca }: ServeProcess, config = SHIPPE
 }
 
 /** Registers a running server by its URL, as an API server outside the cluster's network reaches it. */
-export function webhookOf({ host, port, ca }: ServeProcess, timeoutSeconds = 10): object {
+export function webhookOf({ host, port, ca }: ServeProcess): object {
   return {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
@@ -38,7 +38,7 @@ export function webhookOf({ host, port, ca }: ServeProcess, timeoutSeconds = 10)
         admissionReviewVersions: ['v1'],
         sideEffects: 'None',
         failurePolicy: 'Fail',
-        timeoutSeconds,
+        timeoutSeconds: 10,
         clientConfig: {
           url: `https://${host}:${port}/validate`,
           caBundle: readFileSync(ca).toString('base64'),
