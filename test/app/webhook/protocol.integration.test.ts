@@ -226,7 +226,7 @@ describe('the deadline of a request', () => {
   const totalMs = async (timeout: string | undefined, name: string): Promise<number> => {
     const reply = await shop.review(ingress(name), {}, timeout);
     expect(`${reply.status?.code} ${reply.status?.message}`).toMatch(/^504 /);
-    expect(reply.status).toMatchObject({ details: { retryAfterSeconds: expect.any(Number) } });
+    expect(reply.status).toMatchObject({ code: 504, details: { retryAfterSeconds: expect.any(Number) } });
     return Number((await shop.lineOf(reply))['totalMs']);
   };
 
