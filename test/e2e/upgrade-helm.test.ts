@@ -6,6 +6,7 @@ import { CONFIG_SOURCE, parseConfigSource } from '../../src/app/accepted/config-
 import type { StoredQuarantine } from '../../src/render/protocol/objects.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { imageOf } from './setup/images.js';
+import { watchContainerFailures } from './setup/missed-stop.js';
 import { buildRelease, LATEST_RELEASE } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
@@ -59,6 +60,7 @@ scenario(`helm upgrade from ${LATEST_RELEASE}, and helm rollback`, (step) => {
   let address: string;
   let pin: string;
   let stateBefore: object;
+  let containerFailures: () => string;
 
   async function expectWorking(cluster: TestCluster): Promise<void> {
     await expectServingAndDenying(cluster, address);
@@ -94,7 +96,7 @@ scenario(`helm upgrade from ${LATEST_RELEASE}, and helm rollback`, (step) => {
     );
 
     expect(await disarmedRevisions()).toEqual([]);
-    expect(cluster.containerFailures()).toBe('');
+    expect(containerFailures()).toBe('');
     expect(await storedState(cluster)).toEqual(stateBefore);
   }
 
@@ -128,6 +130,7 @@ scenario(`helm upgrade from ${LATEST_RELEASE}, and helm rollback`, (step) => {
   });
 
   step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
+    containerFailures = watchContainerFailures(cluster, LATEST_RELEASE);
     const upgrade = ['upgrade', 'rendergate', join(PROJECT_ROOT, 'deploy/chart'), '--reuse-values'];
     await expectSeamless(cluster, [...upgrade, '--set=image.tag=new'], 'new');
     await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));

@@ -6,6 +6,7 @@ import type { V1ConfigMap, V1Ingress, V1Lease, V1PodList, V1Secret, V1Service } 
 import { parseDocument } from 'yaml';
 import { PROJECT_ROOT } from '../support/project.js';
 import { HAPROXY_IMAGE, imageOf } from './setup/images.js';
+import { watchContainerFailures } from './setup/missed-stop.js';
 import { acceptedRevisions, buildRelease, LATEST_RELEASE, PROGRAM, RELEASES } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
@@ -104,6 +105,7 @@ for (const { title, from, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
 
     step('every request is served and every bad Ingress denied during the rollout', async (cluster) => {
       const disarmedRevisions = await watchWebhooks(cluster);
+      const containerFailures = watchContainerFailures(cluster, from);
 
       await checkingThroughout(
         () => expectServingAndDenying(cluster, address),
@@ -143,7 +145,7 @@ for (const { title, from, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
       );
 
       expect(await disarmedRevisions()).toEqual([]);
-      expect(cluster.containerFailures()).toBe('');
+      expect(containerFailures()).toBe('');
     });
 
     step('the stored state is intact', async (cluster) => {
