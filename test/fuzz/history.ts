@@ -385,10 +385,12 @@ export class History {
 
   /** The template of the instance that runs then never returns. Whose it is goes into quarantine, unless the render is cold. */
   #preempt(within: number): void {
-    const { host } = this.context;
+    const { host, progress } = this.context;
+    const firstAttempt = progress.attempts + 1;
     let isReached = false;
     host.onRun = (count) => {
-      isReached = count === within;
+      // A later attempt repeats runs, so the count would name another instance than the answer key's.
+      isReached = count === within && progress.attempts === firstAttempt;
       while (isReached);
     };
     const body = { timeoutMs: this.preemptAfterMs, boundsCold: true };

@@ -49,7 +49,18 @@ export class RecordingHost extends TemplateHost {
   }
 }
 
+/** Counts the attempts to render. One `reconcile` makes several if a first render times out for lack of a CPU. */
+class RecordingProgress extends ProgressBuffer {
+  attempts = 0;
+
+  override begin(render?: number): void {
+    this.attempts++;
+    super.begin(render);
+  }
+}
+
 export interface RecordingContext extends RenderContext {
+  readonly progress: RecordingProgress;
   readonly host: RecordingHost;
   readonly bodies: EveryBody;
   contents: HttpStore;
@@ -61,7 +72,7 @@ export function recordingContext(compartment: TemplateCompartment, config: Rende
     host: new RecordingHost(compartment, config, compileAll(config), config.render.maxInstanceBytes),
     contents: new HttpStore(),
     bodies: new EveryBody(),
-    progress: new ProgressBuffer(),
+    progress: new RecordingProgress(),
     softHeapBytes: Infinity,
   };
 }
