@@ -5,7 +5,7 @@ import { lostRules } from './access.js';
 import { directRequests, indirectRequests } from './affected-requests.js';
 import { answerOf, type Kinds } from './answer.js';
 import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
-import { differencesOf, matchKey, scan, type TrafficIndex } from './traffic-index.js';
+import { type Difference, differencesOf, entryPointsOf, matchKey, scan, type TrafficIndex } from './traffic-index.js';
 
 export interface Side extends Resolution {
   readonly answer: Answer | undefined;
@@ -51,7 +51,8 @@ export function compareServedTraffic(kinds: Kinds, was: TrafficIndex, is: Traffi
 
 function compare(kinds: Kinds, was: TrafficIndex, is: TrafficIndex, isServedOnly: boolean): readonly TrafficChange[] {
   if (was === is) return [];
-  const differences = differencesOf(was, is);
+  const all = differencesOf(was, is);
+  const differences = isServedOnly ? withoutNewEntryPoints(all, was) : all;
   const changes: TrafficChange[] = [];
   const seen = new Set<string>();
   const work = (spend: (steps: number) => void): void => {
@@ -69,6 +70,15 @@ function compare(kinds: Kinds, was: TrafficIndex, is: TrafficIndex, isServedOnly
   };
   withinSteps(work, isServedOnly ? MAX_STEPS : Infinity);
   return changes;
+}
+
+/** No request had a route on a new entry point, and all routes of a Gateway can attach to one. */
+function withoutNewEntryPoints(differences: readonly Difference[], was: TrafficIndex): readonly Difference[] {
+  const existing = entryPointsOf(was);
+  return differences.filter(({ kind, declaration }) => {
+    const isOnEntryPoint = kind === 'route' || kind === 'listener' || kind === 'certificate';
+    return !isOnEntryPoint || existing.has(declaration.record.entryPoint);
+  });
 }
 
 /** Leaves out a route that only stands for the requests without one. */

@@ -32,3 +32,18 @@ it('stops a review early among costly regular expressions, but not a full compar
   expect(compareServedTraffic(KINDS, ...indexes).length).toBeLessThan(40);
   expect(compareTraffic(KINDS, ...indexes)).toHaveLength(60);
 });
+
+it('finds a removed route in a review that also adds more routes to a new entry point than it has steps', () => {
+  const draft = new TrafficDraft(NO_TRAFFIC);
+  const removed = route('/removed');
+  draft.install([], [removed]);
+  const before = draft.toIndex();
+  const added = Array.from({ length: 100_000 }, (_, at) => ({
+    ...removed,
+    record: { ...removed.record, entryPoint: 'zone', path: `/${at}`, backends: [] },
+  }));
+  draft.install([removed], added);
+
+  const changes = compareServedTraffic(KINDS, before, draft.toIndex());
+  expect(changes).toMatchObject([{ requests: { entryPoint: 'web', path: '/removed' }, types: ['removed'] }]);
+});
