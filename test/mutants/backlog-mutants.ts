@@ -7,13 +7,13 @@ export const BACKLOG_MUTANTS: readonly Mutant[] = [
   {
     what: 'backlog: a review that reads a delivered change uses the accepted root',
     file: OVERLAY,
-    find: 'this.writes.has(input)',
+    find: 'hasAny(this.writes, allReadsOf(session))',
     replace: 'false',
   },
   {
     what: 'backlog: a review that changes what a delivered object reads uses the accepted root',
     file: OVERLAY,
-    find: 'this.reads.has(input)',
+    find: 'hasAny(this.reads, session.touched)',
     replace: 'false',
     seed: 117,
   },

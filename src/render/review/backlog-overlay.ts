@@ -33,8 +33,8 @@ class Access {
     if (this.writes.size === 0) return false;
     return (
       this.objects.has(refKey(change)) ||
-      allReadsOf(session).some((input) => this.writes.has(input)) ||
-      [...session.touched].some((input) => this.reads.has(input))
+      hasAny(this.reads, session.touched) ||
+      hasAny(this.writes, allReadsOf(session))
     );
   }
 
@@ -184,6 +184,14 @@ export function relationTo(
   return backlog.access.isRewrittenBy(review, change) ? 'rewrites' : 'related';
 }
 
-function allReadsOf(session: RenderSession): readonly string[] {
-  return [...readsOfReview(session), ...[...session.failedReads.values()].flat()];
+function* allReadsOf(session: RenderSession): Generator<string> {
+  yield* readsOfReview(session);
+  for (const reads of session.failedReads.values()) yield* reads;
+}
+
+function hasAny(set: ReadonlySet<string>, inputs: Iterable<string>): boolean {
+  for (const input of inputs) {
+    if (set.has(input)) return true;
+  }
+  return false;
 }

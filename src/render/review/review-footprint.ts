@@ -22,9 +22,13 @@ function onlySetsStatus({ instance, before, after }: ChangedInstance): boolean {
   );
 }
 
-/** Every input that its executed instances have read, and those that its publications and declarations compete for. */
-export function readsOfReview(session: RenderSession): readonly string[] {
-  return [...session.executedKeys.flatMap((key) => readsOfInstance(session, key)), ...contestedInputs(session)];
+/**
+ * Every input that its executed instances have read, and those that its publications and declarations compete for. A large
+ * change has so many that a search should stop at its first match.
+ */
+export function* readsOfReview(session: RenderSession): Generator<string> {
+  for (const key of session.executedKeys) yield* readsOfInstance(session, key);
+  yield* contestedInputs(session);
 }
 
 function readsOfInstance(session: RenderSession, key: string): readonly string[] {
@@ -42,15 +46,12 @@ export function accessOf(session: RenderSession): InputAccess | undefined {
 }
 
 /** The publications whose winner changed, and the rankings, backends and profiles that the changed instances compete for. */
-function contestedInputs(session: RenderSession): readonly string[] {
-  const changed = [...session.changed.values()];
-  const results = changed.flatMap(({ after }) => after ?? []);
-  return [
-    ...session.winnerChanges.map(({ group, cell, key }) => selectKey(group, cell, key)),
-    ...changed.flatMap(({ instance: { spec }, after }) =>
-      (after?.publications ?? []).map(({ cell, key }) => rankingKey(spec.group, cell, key)),
-    ),
-    ...results.flatMap(backendsOf).map(backendKey),
-    ...results.flatMap(profilesOf).map(profileKey),
-  ];
+function* contestedInputs(session: RenderSession): Generator<string> {
+  for (const { group, cell, key } of session.winnerChanges) yield selectKey(group, cell, key);
+  for (const { instance, after } of session.changed.values()) {
+    if (after === undefined) continue;
+    for (const { cell, key } of after.publications) yield rankingKey(instance.spec.group, cell, key);
+    yield* backendsOf(after).map(backendKey);
+    yield* profilesOf(after).map(profileKey);
+  }
 }

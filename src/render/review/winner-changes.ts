@@ -1,5 +1,5 @@
 import type { BackendMove } from '../effects/backend-plan.js';
-import { sameWinner } from '../effects/contribution.js';
+import { isRanked, sameWinner } from '../effects/contribution.js';
 import { BACKENDS } from '../effects/declared-plan.js';
 import { selectKey } from '../protocol/keys.js';
 import { RenderSession } from '../session/render-session.js';
@@ -7,6 +7,7 @@ import type { GroupWinnerChange } from '../session/selection-invalidation.js';
 import { backendsOf } from '../stages/instance-result.js';
 
 export interface WinnerChanges {
+  /** May lack unranked keys and those that had no winner, which no object can lose. */
   readonly publications: readonly GroupWinnerChange[];
   readonly backends: readonly BackendMove[];
 }
@@ -22,8 +23,10 @@ export function winnerChangesOf(session: RenderSession): WinnerChanges {
     for (const result of [change.before, change.after]) {
       if (result === undefined) continue;
       for (const name of backendsOf(result)) names.add(name);
-      for (const { cell, key } of result.publications) {
-        const [before, after] = [base.winner(group, cell, key), session.winner(group, cell, key)];
+      for (const { cell, key } of result.publications.filter(isRanked)) {
+        const before = base.winner(group, cell, key);
+        if (before === undefined) continue;
+        const after = session.winner(group, cell, key);
         if (!sameWinner(before, after))
           publications.set(selectKey(group, cell, key), { group, cell, key, before, after });
       }
