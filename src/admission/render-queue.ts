@@ -117,6 +117,8 @@ export class RenderQueue {
       change: call.reviewed.change,
       backlog: call.backlog,
       leaveOut: call.leaveOut,
+      // A render without the ledger only confirms a verdict.
+      outcomeOnly: without === 'all',
       timeoutMs,
       expiresAt: Date.now() + (isLong ? KEPT_MS : Math.max(0, call.deadline - performance.now())),
       ...(call.backlog !== 'alone' && { sliceMs, session, continues }),

@@ -7,13 +7,13 @@ export const BACKLOG_MUTANTS: readonly Mutant[] = [
   {
     what: 'backlog: a review that reads a delivered change uses the accepted root',
     file: OVERLAY,
-    find: 'hasAny(this.writes, allReadsOf(session))',
+    find: '(yield* hasAny(this.writes, allReadsOf(session)))',
     replace: 'false',
   },
   {
     what: 'backlog: a review that changes what a delivered object reads uses the accepted root',
     file: OVERLAY,
-    find: 'hasAny(this.reads, session.touched)',
+    find: '(yield* hasAny(this.reads, session.touched))',
     replace: 'false',
     seed: 117,
   },

@@ -175,7 +175,7 @@ export interface BacklogUpdate {
  */
 export type BacklogRelation = 'related' | 'rewrites' | 'undecided';
 
-/** `compare` only reports the relation. `include` renders on the backlog, and `alone` does so without the change. */
+/** `compare` reports the relation, and has no warnings if there is one. `include` renders on the backlog, and `alone` does so without the change. */
 export type BacklogUse = 'compare' | 'include' | 'alone';
 
 export interface ReviewReply {
@@ -237,6 +237,8 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
       readonly backlog?: BacklogUse | undefined;
       /** Objects that will be quarantined once the change is stored. */
       readonly leaveOut?: readonly ObjectRef[] | undefined;
+      /** The caller asks only whether the change passes, so the reply has no warnings. */
+      readonly outcomeOnly?: boolean;
       /** Limits one slice, and so one instance. */
       readonly timeoutMs: number;
       /** The CPU time after which the render pauses. By default, it does not. */

@@ -1,4 +1,5 @@
 import { IngestError, type StoredObject } from '../../store/canonical.js';
+import { type Pausable, some } from '../../util/pausable.js';
 import { objectOfInstance, refKey } from '../protocol/keys.js';
 import type { BacklogRelation, BacklogUpdate, Suspended } from '../protocol/messages.js';
 import { RenderSuspended } from '../protocol/need.js';
@@ -29,12 +30,12 @@ class Access {
     for (const input of session.touched) this.writes.add(input);
   }
 
-  overlaps(session: RenderSession, change: ObjectRef): boolean {
+  *overlaps(session: RenderSession, change: ObjectRef): Pausable<boolean> {
     if (this.writes.size === 0) return false;
     return (
       this.objects.has(refKey(change)) ||
-      hasAny(this.reads, session.touched) ||
-      hasAny(this.writes, allReadsOf(session))
+      (yield* hasAny(this.reads, session.touched)) ||
+      (yield* hasAny(this.writes, allReadsOf(session)))
     );
   }
 
@@ -174,13 +175,13 @@ export class BacklogOverlay {
 }
 
 /** Undefined if the review neither reads what the backlog changes, nor changes what the backlog reads. */
-export function relationTo(
+export function* relationTo(
   backlog: RenderedBacklog,
   review: RenderSession,
   change: ObjectRef,
-): BacklogRelation | undefined {
-  if (backlog.phase !== 'ready' || backlog.faulty.overlaps(review, change)) return 'undecided';
-  if (!backlog.access.overlaps(review, change)) return undefined;
+): Pausable<BacklogRelation | undefined> {
+  if (backlog.phase !== 'ready' || (yield* backlog.faulty.overlaps(review, change))) return 'undecided';
+  if (!(yield* backlog.access.overlaps(review, change))) return undefined;
   return backlog.access.isRewrittenBy(review, change) ? 'rewrites' : 'related';
 }
 
@@ -189,9 +190,6 @@ function* allReadsOf(session: RenderSession): Generator<string> {
   for (const reads of session.failedReads.values()) yield* reads;
 }
 
-function hasAny(set: ReadonlySet<string>, inputs: Iterable<string>): boolean {
-  for (const input of inputs) {
-    if (set.has(input)) return true;
-  }
-  return false;
+function hasAny(set: ReadonlySet<string>, inputs: Iterable<string>): Pausable<boolean> {
+  return some(inputs, (input) => set.has(input));
 }

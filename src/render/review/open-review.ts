@@ -1,8 +1,16 @@
-import type { ReviewStats, ThreadApi } from '../protocol/messages.js';
+import type { Pausable } from '../../util/pausable.js';
+import type { Outputs } from '../output/output-tree.js';
+import type { BacklogRelation, ReviewStats, ThreadApi } from '../protocol/messages.js';
 import type { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
 import type { RenderedBacklog } from './backlog-overlay.js';
 import { TimeSlice } from './time-slice.js';
+
+export interface Analysis {
+  readonly warnings: readonly string[];
+  readonly readsLedger: boolean;
+  readonly relation: BacklogRelation | undefined;
+}
 
 /** The state of a review in progress. It outlives a timeout, and a suspended or paused review resumes from it. */
 export class OpenReview {
@@ -20,6 +28,8 @@ export class OpenReview {
   includesLedger = false;
   /** A tenant's raw lines were rendered. */
   raw = false;
+  /** Set while the review is paused after its templates. */
+  analyzing: { readonly outputs: Outputs; readonly rest: Pausable<Analysis> } | undefined;
   readonly slice: TimeSlice;
   #startedAt = performance.now();
   #overlaidAt: number | undefined;

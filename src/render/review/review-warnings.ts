@@ -1,3 +1,4 @@
+import type { Pausable } from '../../util/pausable.js';
 import { type Contribution, sameText } from '../effects/contribution.js';
 import { BACKENDS } from '../effects/declared-plan.js';
 import { appliesNow, eventsAdded, type InstanceResult, type LogicalEvent } from '../stages/instance-result.js';
@@ -8,7 +9,7 @@ import { instancesOfObject } from '../worker/object-instances.js';
 import { type WinnerChanges, winnerChangesOf } from './winner-changes.js';
 
 /** All warnings of the reviewed object, and the new ones that the change causes for other objects. */
-export function warningsOf(session: RenderSession, change: ObjectChange): readonly string[] {
+export function* warningsOf(session: RenderSession, change: ObjectChange): Pausable<readonly string[]> {
   const ownKeys = instancesOfObject(session.context.plan, change).map(({ key }) => key);
   const own = ownKeys.flatMap((key) => resultOf(session, key)?.events ?? []).filter(appliesNow);
   const others = [...session.changed.values()]
@@ -21,7 +22,7 @@ export function warningsOf(session: RenderSession, change: ObjectChange): readon
     .filter(isWarning);
   const messages = [...own.filter(isWarning), ...others].map((event) => event.message);
   const ownObject = objectPart(change.alias, change.namespace, change.name);
-  const winners = winnerChangesOf(session);
+  const winners = yield* winnerChangesOf(session);
   const lost = losses(winners, new Set([ownObject, ...others.map(({ object }) => object)]));
   return [...new Set([...messages, ...takeovers(winners), ...lost, ...lostBackends(session, ownKeys)])];
 }

@@ -1,10 +1,11 @@
 import { MAIN_FILE } from '../../config/render-config.js';
 import { IngestError } from '../../store/canonical.js';
+import { runToEnd } from '../../util/pausable.js';
 import { refKey } from '../protocol/keys.js';
-import { BacklogOverlay, relationTo } from './backlog-overlay.js';
+import { BacklogOverlay } from './backlog-overlay.js';
 import { PendingOverlay, type ReviewedSession } from './pending-overlay.js';
 import { RenderSuspended } from '../protocol/need.js';
-import { OpenReview } from './open-review.js';
+import { type Analysis, OpenReview } from './open-review.js';
 import { type Outputs, outputsDigest, sameOutputs } from '../output/output-tree.js';
 import type { BacklogRelation, ReviewRender, ReviewReply, ThreadApi } from '../protocol/messages.js';
 import type { ObjectChange, QuarantineEntry } from '../protocol/objects.js';
@@ -15,16 +16,11 @@ import { applyChanges, outputsOf } from './overlay-outputs.js';
 import { accessOf, isSmall } from './review-footprint.js';
 import { isRenderError, reviewFailure } from './review-failure.js';
 import { quarantinedReaders } from '../quarantine/suspects.js';
-import { denialsOf } from './review-denials.js';
-import { warningsOf } from './review-warnings.js';
+import { analyze, backlogRelation } from './review-analysis.js';
 import { RenderSession } from '../session/render-session.js';
 import { RenderPaused } from '../stages/instance-runner.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
-import { readsLedger } from './ledger-dependence.js';
 import { canRebase, rebase } from './rebase.js';
-import { compareServedTraffic } from '../traffic/compare.js';
-import { shadowWarnings } from '../traffic/shadowed-routes.js';
-import { trafficWarnings } from '../traffic/warnings.js';
 import { RenderFailure } from '../stages/template-fault.js';
 
 /** What shared checks and the ledger need to know about a review's render. */
@@ -32,12 +28,11 @@ type ReviewedRender = Omit<Candidate, 'id'>;
 
 type ReviewBody = ThreadApi['review'][0];
 
-interface Reviewed extends ReviewedSession {
+interface Reviewed extends ReviewedSession, Analysis {
   readonly outputs: Outputs;
   readonly digest: string;
   readonly unchanged: boolean;
   readonly needsCheck: boolean;
-  readonly trafficWarnings: readonly string[];
 }
 
 /** How long reviews may still see an expired ledger entry. */
@@ -72,14 +67,7 @@ export class Reviewer {
     const review = this.#resumed(body) ?? this.#start(body);
     if (review === undefined) return this.#replyTo(body, { kind: 'cold' });
     try {
-      const render = this.#render(review, body);
-      const { session, backlog } = review;
-      const isComplete = session !== undefined && (render.kind === 'rendered' || render.kind === 'fault');
-      return this.#replyTo(
-        body,
-        render,
-        body.backlog && backlog && isComplete ? relationTo(backlog, session, body.change) : undefined,
-      );
+      return this.#render(review, body);
     } catch (error) {
       // A ledger that cannot be rendered is dropped. That is safe, because it only makes reviews stricter.
       if (review.session !== undefined || body.without === 'all' || !isLedgerError(error)) throw error;
@@ -158,25 +146,27 @@ export class Reviewer {
     this.#suspended.delete(review);
   }
 
-  #render(review: OpenReview, body: ReviewBody): ReviewRender {
+  #render(review: OpenReview, body: ReviewBody): ReviewReply {
     // The deferred work of a cold render must not count toward the review's timeout.
     this.renderer.finish();
     const expiresIn = body.expiresAt - Date.now();
     // The engine's work after the instances cannot pause, and grows with their number.
     const timeoutMs = body.timeoutMs + review.slice.spentMs;
     const left = Math.min(timeoutMs, expiresIn);
-    if (left <= 0) return { kind: 'late' };
+    if (left <= 0) return this.#replyTo(body, { kind: 'late' });
     const { progress } = this.renderer.context;
     progress.instance('');
     this.#open = review;
     try {
       const latest = Math.min(this.maxTimeoutMs(timeoutMs), expiresIn);
       const done = runBounded(() => this.#run(review, body.sliceMs), left, latest);
-      return this.#rendered(review, done);
+      return this.#replyTo(body, this.#rendered(review, done), done.relation);
     } catch (error) {
-      if (error instanceof RenderSuspended) return this.#suspend(review, error);
-      if (error instanceof RenderPaused) return this.#pause(review);
-      return this.#failed(review, error);
+      if (error instanceof RenderSuspended) return this.#replyTo(body, this.#suspend(review, error));
+      if (error instanceof RenderPaused) return this.#replyTo(body, this.#pause(review));
+      const render = this.#failed(review, error);
+      const faulty = render.kind === 'fault' ? review.session : undefined;
+      return this.#replyTo(body, render, faulty && runToEnd(backlogRelation(review, faulty)));
     } finally {
       this.#open = undefined;
       progress.stage('idle');
@@ -220,23 +210,20 @@ export class Reviewer {
 
   #run(review: OpenReview, sliceMs: number | undefined): Reviewed {
     const session = review.session ?? this.#overlaid(review);
-    const { parent, base } = review;
-    const { change } = review.body;
-    const { config } = this.renderer.context.plan;
+    const { parent, base, analyzing } = review;
+    // An analysis that throws cannot go on, so a suspended review starts it again.
+    review.analyzing = undefined;
     review.slice.begin(sliceMs);
-    const outputs = this.#runTemplates(review, session);
+    const outputs = analyzing?.outputs ?? this.#runTemplates(review, session);
+    const rest = analyzing?.rest ?? analyze(review, session);
+    const analysis = review.slice.run(rest);
+    if (analysis === undefined) {
+      review.analyzing = { outputs, rest };
+      throw new RenderPaused();
+    }
     const unchanged = sameOutputs(base.outputs, outputs);
-    const traffic = compareServedTraffic(config, review.parent.traffic, session.traffic);
-    // A deletion is never denied. Its author gets the Events as warnings.
-    const denials = change.text === undefined ? [] : denialsOf(session, change, traffic);
-    if (denials.length > 0) throw new RenderFailure(denials);
-    const shadowed = shadowWarnings(config, review.parent.traffic, session.traffic);
     const needsCheck = !unchanged && !this.#addsNothing(review, session, outputs);
-    return {
-      ...{ session, parent, base, outputs, unchanged, needsCheck },
-      digest: outputsDigest(outputs),
-      trafficWarnings: [...trafficWarnings(config, traffic), ...shadowed],
-    };
+    return { ...analysis, session, parent, base, outputs, unchanged, needsCheck, digest: outputsDigest(outputs) };
   }
 
   #runTemplates(review: OpenReview, session: RenderSession): Outputs {
@@ -322,10 +309,10 @@ export class Reviewer {
       needsCheck,
       digest,
       executed: session.executedKeys.length,
-      warnings: [...done.trafficWarnings, ...warningsOf(session, body.change)],
+      warnings: done.warnings,
       shareable: isOrdinary && !raw && !isOpaque && isSmall(session),
       access: accessOf(session),
-      dependsOnLedger: (isOpaque && needsCheck && includesLedger) || readsLedger(session, review),
+      dependsOnLedger: (isOpaque && needsCheck && includesLedger) || done.readsLedger,
       ...stats(),
     };
   }

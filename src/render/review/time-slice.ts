@@ -1,4 +1,5 @@
 import { cpuTimeMs } from '../../util/cpu-time.js';
+import type { Pausable } from '../../util/pausable.js';
 import type { Pacer } from '../stages/instance-runner.js';
 
 interface Instant {
@@ -29,6 +30,27 @@ export class TimeSlice implements Pacer {
     }
     this.#instanceStart = instant;
     return true;
+  }
+
+  /**
+   * Undefined if the work has to go on in the next turn. It gets a slice of its own, so that a slow output template before it
+   * does not make every review a long one.
+   */
+  run<T extends object>(work: Pausable<T>): T | undefined {
+    const start = now();
+    let earliestEnd = start.wallMs + this.#lengthMs;
+    for (;;) {
+      const step = work.next();
+      if (step.done === true) return step.value;
+      // Reading the CPU time costs more than most steps.
+      if (performance.now() < earliestEnd) continue;
+      const instant = now();
+      const leftMs = this.#lengthMs - cpuBetween(start, instant);
+      if (leftMs <= 0) break;
+      earliestEnd = instant.wallMs + leftMs;
+    }
+    this.spentMs += performance.now() - this.#start.wallMs;
+    return undefined;
   }
 
   /** The CPU time since the last instance started, or else since the slice did. */

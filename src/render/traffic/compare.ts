@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
+import { type Pausable, runToEnd } from '../../util/pausable.js';
 import { refKey } from '../protocol/keys.js';
 import type { AccessRule, Answer, ImpactType } from '../protocol/traffic.js';
 import { lostRules } from './access.js';
 import { directRequests, indirectRequests } from './affected-requests.js';
 import { answerOf, type Kinds } from './answer.js';
 import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
-import { type Difference, differencesOf, entryPointsOf, matchKey, scan, type TrafficIndex } from './traffic-index.js';
+import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
+import { diffOf, first, matchKey, scan, type TrafficDiff, type TrafficIndex } from './traffic-index.js';
 
 export interface Side extends Resolution {
   readonly answer: Answer | undefined;
@@ -22,63 +24,43 @@ export interface TrafficChange {
   readonly isTaken: boolean;
 }
 
-/** Keeps one tenant's routes from blocking the render thread in a review or a cycle. It is enough for several thousand routes. */
-const MAX_STEPS = 100_000;
-
-class OutOfSteps extends Error {}
-
-/** Ends the work when it has spent its steps. */
-export function withinSteps(work: (spend: (steps: number) => void) => void, limit = MAX_STEPS): void {
-  let stepsLeft = limit;
-  try {
-    work((steps) => {
-      if ((stepsLeft -= steps) < 0) throw new OutOfSteps();
-    });
-  } catch (error) {
-    if (!(error instanceof OutOfSteps)) throw error;
-  }
-}
-
 /** Routes the requests that a change can affect through both renders, so the cost is that of the change. */
 export function compareTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly TrafficChange[] {
-  return compare(kinds, was, is, false);
+  return runToEnd(withinSteps((spend) => compare(kinds, diffOf(was, is), false, spend), Infinity)).found;
 }
 
 /** Only the changes of requests that had a route, which is all that warnings and denials need. */
-export function compareServedTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly TrafficChange[] {
-  return compare(kinds, was, is, true);
+export function compareServedTraffic(kinds: Kinds, diff: TrafficDiff): Pausable<SearchResult<TrafficChange>> {
+  return withinSteps((spend) => compare(kinds, withoutNewEntryPoints(diff), true, spend));
 }
 
-function compare(kinds: Kinds, was: TrafficIndex, is: TrafficIndex, isServedOnly: boolean): readonly TrafficChange[] {
-  if (was === is) return [];
-  const all = differencesOf(was, is);
-  const differences = isServedOnly ? withoutNewEntryPoints(all, was) : all;
-  const changes: TrafficChange[] = [];
+function* compare(
+  kinds: Kinds,
+  { was, is, differences }: TrafficDiff,
+  isServedOnly: boolean,
+  spend: Spend,
+): Generator<readonly TrafficChange[]> {
+  const [before, after] = [new Router(was, spend), new Router(is, spend)];
   const seen = new Set<string>();
-  const work = (spend: (steps: number) => void): void => {
-    const [before, after] = [new Router(was, spend), new Router(is, spend)];
-    const visit = (requests: Requests): void => {
-      const resolution = before.resolve(requests);
-      if (isServedOnly && routed(resolution).route === undefined) return;
-      const key = [requests.entryPoint, requests.host, requests.path, matchKey(requests)].join('\0');
-      if (seen.size === seen.add(key).size) return;
-      const change = changeOf(kinds, requests, resolution, before, after);
-      if (change.types.length > 0) changes.push(change);
-    };
-    for (const requests of directRequests(differences, before, after)) visit(requests);
-    for (const requests of indirectRequests(differences, before, after)) visit(requests);
+  const changesOf = (requests: Requests): readonly TrafficChange[] => {
+    const key = [requests.entryPoint, requests.host, requests.path, matchKey(requests)].join('\0');
+    const resolution = before.resolve(requests);
+    if (seen.has(key) || (isServedOnly && routed(resolution).route === undefined)) return [];
+    seen.add(key);
+    const change = changeOf(kinds, requests, resolution, before, after);
+    return change.types.length > 0 ? [change] : [];
   };
-  withinSteps(work, isServedOnly ? MAX_STEPS : Infinity);
-  return changes;
+  for (const requests of directRequests(differences, before, after)) yield changesOf(requests);
+  for (const requests of indirectRequests(differences, before, after)) yield changesOf(requests);
 }
 
 /** No request had a route on a new entry point, and all routes of a Gateway can attach to one. */
-function withoutNewEntryPoints(differences: readonly Difference[], was: TrafficIndex): readonly Difference[] {
-  const existing = entryPointsOf(was);
-  return differences.filter(({ kind, declaration }) => {
+function withoutNewEntryPoints(diff: TrafficDiff): TrafficDiff {
+  const differences = diff.differences.filter(({ kind, declaration }) => {
     const isOnEntryPoint = kind === 'route' || kind === 'listener' || kind === 'certificate';
-    return !isOnEntryPoint || existing.has(declaration.record.entryPoint);
+    return !isOnEntryPoint || first(diff.was, 'route', [declaration.record.entryPoint]) !== undefined;
   });
+  return { ...diff, differences };
 }
 
 /** Leaves out a route that only stands for the requests without one. */

@@ -20,13 +20,12 @@ export function outagesOf(
   before: TrafficIndex,
   after: TrafficIndex,
 ): readonly Outage[] {
-  const parts = [object.alias, object.namespace, object.name];
-  const faults = scan(after, 'fault', parts);
+  const faults = declaredFaults(after, object);
   if (faults.length === 0) return [];
   // Removing a rule changes the fields of the later ones, so faults are counted by cause.
   const count = (all: typeof faults, cause: string): number =>
     all.filter(({ record }) => record.cause === cause).length;
-  const known = scan(before, 'fault', parts);
+  const known = declaredFaults(before, object);
   const worked = changes.filter(({ before: { answer } }) => answer !== undefined && answer.failure === undefined);
   return faults.flatMap((fault) => {
     const { cause } = fault.record;
@@ -36,6 +35,10 @@ export function outagesOf(
       ? []
       : [{ fault, reason: `${cause}; this would break ${routesTitle(broken, LISTED_ROUTES)}` }];
   });
+}
+
+export function declaredFaults(index: TrafficIndex, object: ObjectRef): readonly Declaration<'fault'>[] {
+  return scan(index, 'fault', [object.alias, object.namespace, object.name]);
 }
 
 function isBrokenBy({ before, after, types }: TrafficChange, fault: FaultRecord, object: ObjectRef): boolean {

@@ -1,26 +1,28 @@
 // A new access rule changes nothing for the requests that another object's expression takes first, so no impact shows them.
+import type { Pausable } from '../../util/pausable.js';
 import { refKey } from '../protocol/keys.js';
 import { lostRules } from './access.js';
 import { answerOf, type Kinds, matchOf } from './answer.js';
-import { withinSteps } from './compare.js';
 import { routeTitle, titleOf } from './impact.js';
 import { byPrecedence, type Route, Router } from './router.js';
-import { differencesOf, scan, type TrafficIndex } from './traffic-index.js';
+import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
+import { scan, type TrafficDiff } from './traffic-index.js';
 import { capped } from './warnings.js';
 
 /** Warns of the changed routes with access rules whose requests a less restricted expression can take. */
-export function shadowWarnings(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly string[] {
-  const warnings = new Set<string>();
-  withinSteps((spend) => {
-    const router = new Router(is, spend);
-    for (const { kind, declaration, change } of was === is ? [] : differencesOf(was, is)) {
-      if (change === 'removed') continue;
-      const isRestricted = kind === 'backend' && declaration.record.access !== undefined;
-      const routes = isRestricted ? scan(is, 'use', [declaration.record.name]) : kind === 'route' ? [declaration] : [];
-      for (const route of routes) for (const warning of warningsOf(kinds, router, route)) warnings.add(warning);
-    }
-  });
-  return capped([...warnings].sort(), 'paths can go to a less restricted expression');
+export function* shadowWarnings(kinds: Kinds, diff: TrafficDiff): Pausable<SearchResult<string>> {
+  const { found, isComplete } = yield* withinSteps((spend) => warningsByRoute(kinds, diff, spend));
+  return { found: capped([...new Set(found)].sort(), 'paths can go to a less restricted expression'), isComplete };
+}
+
+function* warningsByRoute(kinds: Kinds, { is, differences }: TrafficDiff, spend: Spend): Generator<readonly string[]> {
+  const router = new Router(is, spend);
+  for (const { kind, declaration, change } of differences) {
+    if (change === 'removed') continue;
+    const isRestricted = kind === 'backend' && declaration.record.access !== undefined;
+    const routes = isRestricted ? scan(is, 'use', [declaration.record.name]) : kind === 'route' ? [declaration] : [];
+    for (const route of routes) yield [...warningsOf(kinds, router, route)];
+  }
 }
 
 function* warningsOf(kinds: Kinds, router: Router, route: Route): Generator<string> {

@@ -177,7 +177,17 @@ export type Difference<Kind extends TrafficKind = TrafficKind> = {
   };
 }[Kind];
 
-export function differencesOf(before: TrafficIndex, after: TrafficIndex): readonly Difference[] {
+export interface TrafficDiff {
+  readonly was: TrafficIndex;
+  readonly is: TrafficIndex;
+  readonly differences: readonly Difference[];
+}
+
+export function diffOf(was: TrafficIndex, is: TrafficIndex): TrafficDiff {
+  return { was, is, differences: was === is ? [] : differencesOf(was, is) };
+}
+
+function differencesOf(before: TrafficIndex, after: TrafficIndex): readonly Difference[] {
   const found: Difference[] = [];
   const note = (key: string, declaration: Declaration, change: Difference['change']): void => {
     const { kind } = declaration;

@@ -1,11 +1,12 @@
 // The impacts that an author or another object's owner has to hear about (docs/concepts/traffic-impact.md#warnings).
+import { runToEnd } from '../../util/pausable.js';
 import type { ObjectEvent } from '../protocol/messages.js';
 import { type ObjectRef, refOf } from '../protocol/objects.js';
 import type { NamedObject } from '../protocol/traffic.js';
 import { type Kinds, objectOf } from './answer.js';
 import { compareServedTraffic, type TrafficChange } from './compare.js';
 import { routesTitle, titleOf } from './impact.js';
-import type { TrafficIndex } from './traffic-index.js';
+import { diffOf, type TrafficIndex } from './traffic-index.js';
 
 interface Loss {
   readonly object: NamedObject;
@@ -14,6 +15,10 @@ interface Loss {
 
 /** Warnings of one kind beyond this number are only counted. */
 const MAX_LISTED = 3;
+
+export const INCOMPLETE_WARNING =
+  'not all routes were compared, because the change affects too many routes or costly regular expressions: ' +
+  'the rest may lose traffic, TLS or access rules without a warning; rendergate diff compares all of them';
 
 export function trafficWarnings(kinds: Kinds, changes: readonly TrafficChange[]): readonly string[] {
   const notable = changes.filter((change) => !leavesCatchAll(change));
@@ -49,7 +54,8 @@ export function lossEvents(
   after: TrafficIndex,
   uidOf: (object: ObjectRef) => string | undefined,
 ): readonly ObjectEvent[] {
-  return lossesOf(kinds, compareServedTraffic(kinds, before, after)).map(({ object, message }) => {
+  const { found } = runToEnd(compareServedTraffic(kinds, diffOf(before, after)));
+  return lossesOf(kinds, found).map(({ object, message }) => {
     const uid = uidOf(object);
     return { ...refOf(object), ...(uid !== undefined && { uid }), type: 'Warning', reason: 'TrafficTaken', message };
   });

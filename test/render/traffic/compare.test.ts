@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { compareServedTraffic, compareTraffic } from '../../../src/render/traffic/compare.js';
 import { declarationOf } from '../../../src/render/traffic/declaration.js';
-import { NO_TRAFFIC, TrafficDraft } from '../../../src/render/traffic/traffic-index.js';
+import { diffOf, NO_TRAFFIC, TrafficDraft } from '../../../src/render/traffic/traffic-index.js';
+import { runToEnd } from '../../../src/util/pausable.js';
 
 const KINDS = { watchedResources: [] };
 const declare = (kind, record) => declarationOf(kind, 'paths\0ingresses\0shop\0web', record);
@@ -18,10 +19,13 @@ function move(routes) {
   return [before, draft.toIndex()];
 }
 
+const compareInReview = (was, is) => runToEnd(compareServedTraffic(KINDS, diffOf(was, is)));
 const paths = (count) => Array.from({ length: count }, (_, at) => route(`/${'a'.repeat(24)}${at}/`));
 
 it('compares thousands of ordinary routes in a review', () => {
-  expect(compareServedTraffic(KINDS, ...move(paths(3000)))).toHaveLength(3000);
+  const { found, isComplete } = compareInReview(...move(paths(3000)));
+  expect(found).toHaveLength(3000);
+  expect(isComplete).toBe(true);
 });
 
 it('stops a review early among costly regular expressions, but not a full comparison', () => {
@@ -29,7 +33,9 @@ it('stops a review early among costly regular expressions, but not a full compar
     route('/', { pathType: 'regex', regex: { source: `/(.*)*(.*)*z${at}`, prefix: '/' }, backends: [] }),
   );
   const indexes = move([...costly, ...paths(60)]);
-  expect(compareServedTraffic(KINDS, ...indexes).length).toBeLessThan(40);
+  const { found, isComplete } = compareInReview(...indexes);
+  expect(found.length).toBeLessThan(40);
+  expect(isComplete).toBe(false);
   expect(compareTraffic(KINDS, ...indexes)).toHaveLength(60);
 });
 
@@ -44,6 +50,6 @@ it('finds a removed route in a review that also adds more routes to a new entry 
   }));
   draft.install([removed], added);
 
-  const changes = compareServedTraffic(KINDS, before, draft.toIndex());
+  const changes = compareInReview(before, draft.toIndex()).found;
   expect(changes).toMatchObject([{ requests: { entryPoint: 'web', path: '/removed' }, types: ['removed'] }]);
 });

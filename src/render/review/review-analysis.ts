@@ -1,0 +1,51 @@
+import type { Pausable } from '../../util/pausable.js';
+import type { BacklogRelation } from '../protocol/messages.js';
+import type { RenderSession } from '../session/render-session.js';
+import { RenderFailure } from '../stages/template-fault.js';
+import { compareServedTraffic } from '../traffic/compare.js';
+import { declaredFaults } from '../traffic/outages.js';
+import { shadowWarnings } from '../traffic/shadowed-routes.js';
+import { diffOf } from '../traffic/traffic-index.js';
+import { INCOMPLETE_WARNING, trafficWarnings } from '../traffic/warnings.js';
+import { relationTo } from './backlog-overlay.js';
+import { readsLedger } from './ledger-dependence.js';
+import type { Analysis, OpenReview } from './open-review.js';
+import { denialsOf } from './review-denials.js';
+import { warningsOf } from './review-warnings.js';
+
+/** What a review works out after its templates. It grows with the change, as they do. Throws RenderFailure for a denial. */
+export function* analyze(review: OpenReview, session: RenderSession): Pausable<Analysis> {
+  const { body } = review;
+  const relation = yield* backlogRelation(review, session);
+  const willRenderAgain = body.backlog === 'compare' && relation !== undefined;
+  const needsWarnings = !willRenderAgain && body.outcomeOnly !== true;
+
+  // Only an object that declares a fault can be denied for its traffic.
+  const needsTraffic = needsWarnings || declaredFaults(session.traffic, body.change).length > 0;
+  const { config } = session.context.plan;
+  const before = review.parent.traffic;
+  const diff = diffOf(before, needsTraffic ? session.traffic : before);
+  const traffic = yield* compareServedTraffic(config, diff);
+
+  // A deletion is never denied. Its author gets the Events as warnings.
+  const denials = body.change.text === undefined ? [] : denialsOf(session, body.change, traffic.found);
+  if (denials.length > 0) throw new RenderFailure(denials);
+  if (!needsWarnings) return { warnings: [], readsLedger: review.includesLedger, relation };
+
+  const shadowed = yield* shadowWarnings(config, diff);
+  const warnings = [
+    ...(traffic.isComplete && shadowed.isComplete ? [] : [INCOMPLETE_WARNING]),
+    ...trafficWarnings(config, traffic.found),
+    ...shadowed.found,
+    ...(yield* warningsOf(session, body.change)),
+  ];
+  return { warnings, readsLedger: yield* readsLedger(session, review), relation };
+}
+
+export function* backlogRelation(
+  { body, backlog }: OpenReview,
+  session: RenderSession,
+): Pausable<BacklogRelation | undefined> {
+  if (body.backlog === undefined || backlog === undefined) return undefined;
+  return yield* relationTo(backlog, session, body.change);
+}
