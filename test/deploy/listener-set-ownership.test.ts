@@ -62,3 +62,21 @@ it.each([
   const conditions = [...matches.values()].flatMap(({ matchConditions = [] }) => matchConditions);
   expect(Math.max(...conditions.map(({ expression }) => expression.length))).toBeLessThan(20_000);
 });
+
+it('has the same names after each change as an index that gets all changes at once', () => {
+  const { controller } = ownersWith([]).names['ingresses'];
+  const ingress = (name, ingressClassName) => change('ingresses', `shop/${name}`, { ingressClassName });
+  const changes = [
+    change('ingressclasses', '/ours', { controller }),
+    change('ingressclasses', '/other', { controller: 'example.org/other' }),
+    ...[ingress('m', 'ours'), ingress('z', 'ours'), ingress('a', 'ours'), ingress('k', 'other'), ingress('n', 'new')],
+    ...[ingress('m', 'other'), { ...ingress('z', 'ours'), text: undefined }, ingress('k', 'new')],
+    change('ingressclasses', '/new', { controller }),
+  ];
+  const owners = ownersWith([]);
+  for (const [at, next] of changes.entries()) {
+    owners.changed([next]);
+    expect(owners.names).toEqual(ownersWith(changes.slice(0, at + 1)).names);
+  }
+  expect(owners.names['ingresses']).toMatchObject({ own: ['shop/a', 'shop/k', 'shop/n'], foreign: ['shop/m'] });
+});

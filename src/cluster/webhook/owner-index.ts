@@ -63,8 +63,9 @@ export class OwnerIndex {
     const links = this.#links.get(alias);
     if (links === undefined) return;
     for (const key of links.keys()) if (namespace === undefined || key.startsWith(`${namespace}/`)) links.delete(key);
+    this.#names = undefined;
     this.changed(changes);
-    this.#invalidate();
+    this.onChange?.();
   }
 
   changed(changes: readonly ObjectChange[]): void {
@@ -76,13 +77,21 @@ export class OwnerIndex {
       if (isDeepStrictEqual(link, links.get(key))) continue;
       if (link === undefined) links.delete(key);
       else links.set(key, link);
-      this.#invalidate();
+      this.#names = this.#namesAfterChange(watched, key);
+      this.onChange?.();
     }
   }
 
-  #invalidate(): void {
-    this.#names = undefined;
-    this.onChange?.();
+  /** Undefined if the change can move other objects too. A policy's parent can be an Ingress, of which there are thousands. */
+  #namesAfterChange(watched: OwnedResource, key: string): OwnNames | undefined {
+    const { alias, ownership } = watched;
+    const before = this.#names?.[alias];
+    const hasTrackedChildren = this.tracked.some((child) => child.ownership.owners.includes(alias));
+    if (before === undefined || hasTrackedChildren || ownership.by === 'controller') return undefined;
+    const side = this.#sideOf(alias, key);
+    const own = withMembership(before.own, key, side === 'own');
+    const foreign = withMembership(before.foreign, key, side === 'foreign');
+    return { ...this.#names, [alias]: { ...before, own, foreign } };
   }
 
   #linkOf(watched: OwnedResource, object: unknown, namespace: string): Link {
@@ -114,4 +123,11 @@ export class OwnerIndex {
     if (sides.includes('own')) return 'own';
     return sides.includes(undefined) ? undefined : 'foreign';
   }
+}
+
+function withMembership(sorted: readonly string[], key: string, isMember: boolean): readonly string[] {
+  const at = sorted.findLastIndex((other) => other < key) + 1;
+  const wasMember = sorted[at] === key;
+  if (wasMember === isMember) return sorted;
+  return isMember ? sorted.toSpliced(at, 0, key) : sorted.toSpliced(at, 1);
 }

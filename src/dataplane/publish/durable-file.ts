@@ -1,29 +1,20 @@
-import {
-  closeSync,
-  fchmodSync,
-  fstatSync,
-  fsync,
-  openSync,
-  statfsSync,
-  type Stats,
-  writeFile,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, fchmodSync, fstatSync, fsync, openSync, statfsSync, type Stats, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { SMALL_FILE_LENGTH } from '../../util/in-slices.js';
+import { inSlices, SMALL_FILE_LENGTH } from '../../util/in-slices.js';
 import { inParallel } from './in-parallel.js';
 
 /** Linux's number for the file system of a Pod's memory volume. */
 const TMPFS = 0x01021994;
 
-const writeLarge = promisify(writeFile);
+const PART_LENGTH = 32 * 1024;
+
 const flush = promisify(fsync);
 
 /** Writes a file that must not exist yet. It is private until it has its mode, whatever the umask. */
 export async function writeNewFile(path: string, text: string, mode: number): Promise<Stats> {
   const descriptor = openSync(path, 'wx', 0o600);
   try {
-    if (text.length > SMALL_FILE_LENGTH) await writeLarge(descriptor, text);
+    if (text.length > SMALL_FILE_LENGTH) await inSlices(partsOf(text), (part) => writeFileSync(descriptor, part));
     else writeFileSync(descriptor, text);
     const stats = fstatSync(descriptor);
     if ((stats.mode & 0o777) === mode) return stats;
@@ -32,6 +23,18 @@ export async function writeNewFile(path: string, text: string, mode: number): Pr
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** Encoding megabytes at once needs new memory, which costs more than the write. Parts end with a line, so no character is cut. */
+function partsOf(text: string): readonly string[] {
+  const parts: string[] = [];
+  for (let start = 0; start < text.length;) {
+    const newline = text.indexOf('\n', start + PART_LENGTH);
+    const end = newline === -1 ? text.length : newline + 1;
+    parts.push(text.slice(start, end));
+    start = end;
+  }
+  return parts;
 }
 
 /**

@@ -25,7 +25,7 @@ const SETTING = /\n[ \t]*(?!server[ \t][^\n$]*(\n|$))[^\s#]/;
 export function splitSections(config: string, previous?: Sections): Sections {
   const text = `\n${config}`;
   if (previous === undefined) return split(text);
-  return splitChanged(text, previous) ?? reuse(split(text), previous);
+  return splitChanged(config, previous) ?? reuse(split(text), previous);
 }
 
 function split(config: string): Section[] {
@@ -40,24 +40,27 @@ function split(config: string): Section[] {
 }
 
 /** Splits only the text between the unchanged sections at both ends. Undefined if its titles depend on those. */
-function splitChanged(text: string, previous: Sections): Sections | undefined {
-  let [first, last, start, end] = [0, previous.length, 0, text.length];
+function splitChanged(config: string, previous: Sections): Sections | undefined {
+  // Sections count from a line feed before the file. Adding it to the whole text would copy megabytes.
+  const slice = (from: number, to: number): string =>
+    from === 0 ? `\n${config.slice(0, to)}`.slice(0, to) : config.slice(from - 1, to - 1);
+  let [first, last, start, end] = [0, previous.length, 0, config.length + 1];
   for (; first < last; first++) {
     const known = previous[first]?.text ?? '';
-    if (text.slice(start, start + known.length) !== known) break;
+    if (slice(start, start + known.length) !== known) break;
     start += known.length;
   }
-  const lineEnd = text.indexOf('\n', start + 1);
-  const [beforeHeader] = findSections(text.slice(start, lineEnd === -1 ? end : lineEnd));
+  const lineEnd = config.indexOf('\n', start);
+  const [beforeHeader] = findSections(slice(start, lineEnd === -1 ? end : lineEnd + 1));
   // The last section that matched has more lines now.
   if (first > 0 && beforeHeader?.text !== '') start -= previous[--first]?.text.length ?? 0;
   if (first === 0) return undefined;
   for (; last > first; last--) {
     const known = previous[last - 1]?.text ?? '';
-    if (end - known.length < start || text.slice(end - known.length, end) !== known) break;
+    if (end - known.length < start || slice(end - known.length, end) !== known) break;
     end -= known.length;
   }
-  const [preamble, ...changed] = split(text.slice(start, end));
+  const [preamble, ...changed] = split(slice(start, end));
   const [head, replaced, tail] = [previous.slice(0, first), previous.slice(first, last), previous.slice(last)];
   const names = new Set([...replaced, ...changed].map(({ name }) => name));
   const isRepeated = ({ name }: Section): boolean => names.has(name);
