@@ -19,6 +19,8 @@ export interface JudgeCall extends ReviewRequest {
   /** Other tenants' objects whose latent faults the change exposes. */
   readonly leaveOut?: readonly ObjectRef[];
   readonly backlog?: BacklogUse;
+  /** The render's warnings are not needed. */
+  readonly outcomeOnly?: boolean;
 }
 
 /** Time for a step that is stopped at the deadline to report that. */

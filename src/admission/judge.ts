@@ -103,14 +103,18 @@ export class Judge {
   async #rerender(call: JudgeCall, judgement: Judgement, attempt = 1): Promise<Judgement> {
     const { reviewed } = call;
     const { version } = this.#concurrent;
-    const reply = await this.options.renders.render(call);
+    // The warnings of such a review take so long that more changes would arrive meanwhile, and it would miss each deadline.
+    const outcomeOnly = call.place.progress.hasMissedDeadline && call.place.progress.isLong;
+    const reply = await this.options.renders.render({ ...call, outcomeOnly });
     const { render, related } = reply;
     if (render.kind === 'late') return { ...judgement, decision: TOO_LATE };
     if (render.kind !== 'rendered')
       return { ...judgement, decision: onLedger(reviewed, render.kind === 'fault' ? 'clashes with' : 'may depend on') };
     const revised = {
       ...judgement,
-      warnings: warningLines([...render.warnings, ...related.map(quarantineWarning)]),
+      warnings: outcomeOnly
+        ? judgement.warnings
+        : warningLines([...render.warnings, ...related.map(quarantineWarning)]),
       executed: judgement.executed + render.executed,
       phasesMs: { ...judgement.phasesMs, render: judgement.phasesMs.render + render.renderMs },
     };

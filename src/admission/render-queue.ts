@@ -25,6 +25,8 @@ const LATE: ReviewReply = { render: { kind: 'late' }, related: [], own: undefine
 
 /** Ordinary reviews end in their first slice. The later ones are short, because each request of other work waits for one. */
 const SLICE_MS = { first: 200, later: 20 };
+/** While no other review waits, a turn has as many slices as fit this time. An aborted review stops only between turns. */
+const LONG_TURN_MS = 1_000;
 /** An instance that starts at the end of a slice still has the rest of the timeout. */
 const MAX_SHARE_OF_TIMEOUT = 0.1;
 
@@ -33,9 +35,10 @@ export class RenderQueue {
   // A check needs several requests. Each of them would otherwise wait for another render.
   readonly #queue = new TurnQueue<Turn>(1, (turn) => this.host.checksPrepared().then(turn.send));
   readonly #window = new BatchWindow();
+  #longTurns = 0;
 
   constructor(
-    private readonly host: Pick<RenderHost, 'review' | 'checksPrepared'>,
+    private readonly host: Pick<RenderHost, 'review' | 'checksPrepared' | 'tell'>,
     private readonly ledger: Ledger,
     private readonly settings: Pick<AdmissionSettings, 'renderTimeoutMs'>,
   ) {}
@@ -99,6 +102,7 @@ export class RenderQueue {
           answer(replies);
         }),
     };
+    if (this.#longTurns > 0) this.host.tell('endTurn', null);
     this.#queue.add(turn);
     try {
       return (await unlessAborted(asked, signal)) ? await asked : [];
@@ -108,7 +112,7 @@ export class RenderQueue {
     }
   }
 
-  #send({ call, without, timeoutMs, continues = false }: Render, onSuspended: () => void): Promise<ReviewReply> {
+  async #send({ call, without, timeoutMs, continues = false }: Render, onSuspended: () => void): Promise<ReviewReply> {
     const { ledger } = this;
     const { session, isLong, handles } = call.place.progress;
     const sliceMs = Math.min(continues ? SLICE_MS.later : SLICE_MS.first, timeoutMs * MAX_SHARE_OF_TIMEOUT);
@@ -118,11 +122,22 @@ export class RenderQueue {
       backlog: call.backlog,
       leaveOut: call.leaveOut,
       // A render without the ledger only confirms a verdict.
-      outcomeOnly: without === 'all',
+      outcomeOnly: call.outcomeOnly === true || without === 'all',
       timeoutMs,
       expiresAt: Date.now() + (isLong ? KEPT_MS : Math.max(0, call.deadline - performance.now())),
       ...(call.backlog !== 'alone' && { sliceMs, session, continues }),
     };
-    return this.host.review(body, call.signal, handles, onSuspended);
+    if (!continues || this.#queue.hasWaiting) return this.host.review(body, call.signal, handles, onSuspended);
+    this.#longTurns++;
+    try {
+      return await this.host.review(
+        { ...body, turnEndsAt: Date.now() + LONG_TURN_MS },
+        call.signal,
+        handles,
+        onSuspended,
+      );
+    } finally {
+      this.#longTurns--;
+    }
   }
 }

@@ -98,6 +98,47 @@ describe('a render that takes longer than the deadline and admission.renderTimeo
     expect(await send()).toMatchObject({ reason: 'continuing' });
   });
 
+  it('runs its slices without a request for each, lets other requests pass, and ends its turn on demand', async () => {
+    await open({ readers: READERS });
+    const { host } = world.runtime;
+    await host.withRenders(async (handles) => {
+      const body = { change: site('shared', { line: 'new', spin: true }), without: [], timeoutMs: 60_000, sliceMs: 0 };
+      const never = Date.now() + 600_000;
+      const review = (more) =>
+        host.review({ ...body, expiresAt: never, ...more }, new AbortController().signal, handles);
+      const { session } = (await review()).render;
+      const takeTurn = () => review({ session, continues: true, turnEndsAt: never });
+
+      const interrupted = takeTurn();
+      await host.request('status', null);
+      host.tell('endTurn', null);
+      expect((await interrupted).render).toEqual({ kind: 'paused', session });
+      expect((await takeTurn()).render).toMatchObject({ kind: 'rendered', executed: READERS + 1 });
+    });
+  });
+
+  it.each([
+    ['passes', 'harmless', { allowed: true }],
+    ['gets a retry', 'late', { allowed: false, reason: 'ledger' }],
+  ])('%s if a %s site is admitted during its last check', async (_, line, expected) => {
+    const checker = await open({ readers: READERS });
+    const send = (posting) => tryCreate('shared', { line: 'new', spin: true, forbids: 'late' }, posting);
+    expect(await send()).toMatchObject({ reason: 'continuing' });
+    await world.store(site('r0', { line: 'moved' }));
+    const update = { user: 'developer', operation: 'UPDATE', oldSpec: { line: 'r1' } };
+    let concurrent;
+    checker.verdict = async (request) => {
+      const [{ text }] = await request.files();
+      if (text.includes('moved new')) concurrent = await post(world, 'r1', { line }, update);
+      return byLine(request);
+    };
+    let reply;
+    do reply = await send({ user: 'operator' });
+    while (reply.reason === 'continuing');
+    expect(concurrent).toMatchObject({ allowed: true });
+    expect(reply).toMatchObject(expected);
+  });
+
   it('goes on at its retry if its first try has to wait for the graph of the first render', async () => {
     await open({ readers: 20 * READERS, buildsGraph: false });
     const spec = { line: 'new', spin: true };

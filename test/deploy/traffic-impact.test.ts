@@ -204,6 +204,15 @@ it('is not slowed by the regular expression of a neighbour', async () => {
   expect(await warningsOf(ingress('shop', 'mine', paths('slow.test', `/${'a'.repeat(200)}`)))).toEqual([]);
 });
 
+it('says so if it could not compare all routes', async () => {
+  const expressions = Array.from({ length: 10 }, (_, at) => `/(.*)*(.*)*z${at}`);
+  await cluster.store(ingress('other', 'costly', paths('costly.test', ...expressions), { 'use-regex': 'true' }));
+  const own = Array.from({ length: 60 }, (_, at) => `/${'a'.repeat(24)}${at}`);
+  const review = async (host) => (await cluster.review(ingress('shop', 'many', paths(host, ...own)))).warnings.join();
+  expect(await review('costly.test')).toContain('not all routes were compared');
+  expect(await review('cheap.test')).toBe('');
+});
+
 describe('a restricted path below an open expression', () => {
   const open = (host, path) => ingress('shop', `open-${host}`, paths(`${host}.test`, path), { 'use-regex': 'true' });
   const restricted = (host) => ingress('shop', `office-${host}`, paths(`${host}.test`, '/app/admin'), OFFICE);

@@ -6,7 +6,7 @@ import { Comparison, fileText } from './comparison.js';
 
 const RETRIES = 5;
 
-/** A review that pauses after each instance and is retried as the history goes on. Each result must be that of a new review. */
+/** A review that pauses wherever it can and is retried as the history goes on. Each result must be that of a new review. */
 export class LongReview {
   readonly #reviewer: Reviewer;
   #kept: { readonly change: ObjectChange; readonly session: number; retries: number } | undefined;

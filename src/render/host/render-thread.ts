@@ -32,7 +32,7 @@ interface Waiting {
 }
 
 /**
- * The main thread's connection to one render thread. Requests are answered in order. If the thread dies, pending requests
+ * The main thread's connection to one render thread. Requests start in order. If the thread dies, pending requests
  * reject with ThreadLost, and the owner has to start and load a new one (docs/internals/architecture.md#threads).
  */
 export class RenderThread {

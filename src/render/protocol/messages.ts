@@ -223,6 +223,8 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
   ];
   /** Answers to needs, and updates of URL contents. */
   supply: [{ readonly answers: readonly Answer[] }, null];
+  /** Another review is waiting, so a long one has to reply at its next pause. */
+  endTurn: [null, null];
   /** Drops this suspended review, or else the suspended reconcile render. */
   abandon: [{ readonly review?: number }, null];
   /**
@@ -246,6 +248,8 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
       /** The session of a render of this change that has paused before. It is rebased, unless the request `continues` it. */
       readonly session?: number | undefined;
       readonly continues?: boolean;
+      /** Until this time or an `endTurn`, a continued render does not reply when it pauses. It goes on after the waiting requests. */
+      readonly turnEndsAt?: number;
       readonly expiresAt: number;
       /** The suspended review to continue. If it is unknown, the review starts again. */
       readonly resumes?: number;
@@ -334,7 +338,7 @@ export interface AdmittedRenders {
 export type RequestName = keyof ThreadApi;
 
 /** Requests that need no reply. */
-export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon' | 'backlogAccepted';
+export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon' | 'backlogAccepted' | 'endTurn';
 
 export interface RequestMessage {
   /** Undefined for a notification. */

@@ -1,6 +1,6 @@
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { WakeSignal } from '../protocol/wake-signal.js';
-import type { ReplyMessage, RequestMessage, RequestName, ThreadApi } from '../protocol/messages.js';
+import type { ReplyMessage, RequestMessage, RequestName, ReviewReply, ThreadApi } from '../protocol/messages.js';
 import type { Renderer } from './renderer.js';
 import type { Reviewer } from '../review/reviewer.js';
 import { runBounded, TimedOut } from './run-bounded.js';
@@ -27,8 +27,8 @@ const BEFORE_CHECK: ReadonlySet<RequestName> = new Set(['reconcile', 'checkPlan'
 const AWAIT_CHECK_MS = 2_000;
 
 /**
- * Answers the main thread's requests in order. Setting up a timeout costs as much as a review. So after each review the
- * loop sets one up in advance and waits inside it, and the next reviews share it.
+ * Answers the main thread's requests in order, except that others overtake a long review. Setting up a timeout costs as much
+ * as a review. So after each review the loop sets one up in advance and waits inside it, and the next reviews share it.
  */
 export class RequestLoop {
   /** The first request may be in progress. */
@@ -79,8 +79,26 @@ export class RequestLoop {
     this.#current = { id };
     this.renderer.context.progress.request(id ?? 0);
     const body = this.#replyTo(request);
-    if (id !== undefined) this.#send((this.#current.reply = { id, ...body }), LARGE.has(request.name));
+    if ('body' in body && this.#keepsTurn(request, body.body)) this.#inbox.push(request);
+    else if (id !== undefined) this.#send((this.#current.reply = { id, ...body }), LARGE.has(request.name));
     this.#done();
+  }
+
+  /** If each slice needed a request of its own, a long review would spend most of its time waiting for a busy main thread. */
+  #keepsTurn({ name, body }: RequestMessage, reply: unknown): boolean {
+    if (name !== 'review') return false;
+    const { session, turnEndsAt = 0 } = body as ThreadApi['review'][0];
+    const { render } = reply as ReviewReply;
+    if (render.kind !== 'paused' || render.session !== session || Date.now() >= turnEndsAt) return false;
+    while (this.#poll());
+    return !this.#inbox.some((waiting) => waiting.name === 'endTurn');
+  }
+
+  /** Moves one message to the inbox, if there is one. */
+  #poll(): boolean {
+    const received = receiveMessageOnPort(this.port) as { readonly message: string } | undefined;
+    if (received !== undefined) this.#receive(received.message);
+    return received !== undefined;
   }
 
   #send(reply: ReplyMessage, isLarge = false): void {
@@ -127,10 +145,9 @@ export class RequestLoop {
   /** Waits for a request, and uses idle time to catch up with the ledger. */
   #await(leftMs: number): void {
     const { count } = this.wakeSignal;
-    const received = receiveMessageOnPort(this.port) as { readonly message: string } | undefined;
-    if (received !== undefined) this.#receive(received.message);
-    else if (!this.reviewer.isBehind && this.wakeSignal.wait(count, Math.min(leftMs, IDLE_MS))) return;
-    else if (!this.reviewer.catchUp()) this.wakeSignal.wait(count, leftMs);
+    if (this.#poll()) return;
+    if (!this.reviewer.isBehind && this.wakeSignal.wait(count, Math.min(leftMs, IDLE_MS))) return;
+    if (!this.reviewer.catchUp()) this.wakeSignal.wait(count, leftMs);
   }
 
   /** Answers the request that the shared timeout interrupted. */
