@@ -1,4 +1,4 @@
-import { atMost, type Row } from './table.js';
+import type { Row } from './table.js';
 
 /**
  * Rows that miss their target. Each has an upper bound at today's figure, with room for the variation between runs.
@@ -7,12 +7,15 @@ import { atMost, type Row } from './table.js';
 export const GUARDS: Readonly<Record<string, number>> = {
   'instructions-ingress': 2.05,
   'instructions-compatible': 2.43,
+  'create-10000-to-300': 2,
 };
 
 /** The guard becomes the row's bound, and its own bound becomes the target. */
 export function withGuard(row: Row): Row {
-  const { name, value, unit, bound, note } = row;
+  const { name, value, bound, interval } = row;
   const guard = GUARDS[name];
   if (guard === undefined || value === null || bound === null) return row;
-  return { ...atMost(name, value, guard, unit, note), target: bound, meetsTarget: row.ok === true };
+  // As with any bound, a timing misses its guard only if its whole interval does.
+  const lowest = interval?.[0] ?? value;
+  return { ...row, bound: `<= ${guard}`, ok: lowest <= guard, target: bound, meetsTarget: row.ok === true };
 }

@@ -49,9 +49,9 @@ async function main(): Promise<number> {
   for (const [name, suite] of suites) {
     if (!options.json) process.stderr.write(`bench: ${suite.rows.join(', ')} ...\n`);
     const started = performance.now();
-    const measured = await withRepeat(() => runSuite(name, suite)).then(
-      (sent) => sent.map(withGuard),
-      (error: unknown) => suite.rows.map((row) => crashed(row, messageOf(error))),
+    const measure = async (): Promise<readonly Row[]> => (await runSuite(name, suite)).map(withGuard);
+    const measured = await withRepeat(measure).catch((error: unknown) =>
+      suite.rows.map((row) => crashed(row, messageOf(error))),
     );
     const seconds = Math.round((performance.now() - started) / 1000);
     if (!options.json && suites.length > 1) process.stderr.write(`${tableOf(measured)}${name} took ${seconds} s\n\n`);

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { compared } from '../../bench/comparison.js';
 import { GUARDS, withGuard } from '../../bench/guards.js';
 import { SUITES } from '../../bench/suites/all.js';
 import { atMost, skipped, tableOf } from '../../bench/table.js';
@@ -10,6 +11,16 @@ it('fails a row beyond its guard, and not for a missed target', () => {
   const rows = [row(2), row(guard), row(guard + 1)];
   expect(rows.map(({ ok }) => ok)).toEqual([true, true, false]);
   expect(rows.map(({ meetsTarget }) => meetsTarget)).toEqual([true, false, false]);
+});
+
+it('judges a guarded timing by its interval', () => {
+  const name = 'create-10000-to-300';
+  const timing = (...offsets) => {
+    const ours = offsets.map((offset) => GUARDS[name] + offset);
+    return withGuard(compared(name, { ours, theirs: [1, 1, 1, 1], unit: 'ms' }, { atMost: 1.5 }, 'note'));
+  };
+  expect(timing(-0.1, 0.1, 0.2, 0.3)).toMatchObject({ ok: true, target: '<= 1.5', meetsTarget: false });
+  expect(timing(0.1, 0.1, 0.2, 0.3)).toMatchObject({ ok: false, interval: expect.any(Array) });
 });
 
 it('leaves other rows and skipped rows as they are', () => {
