@@ -13,11 +13,24 @@ const USERS = 40;
 const STEADY_SECONDS = 6;
 /** A new worker takes this long to probe the owners, and on HAProxy 2.6 to begin keeping its tables. */
 const SETTLE_MS = 6_000;
+/**
+ * Each fleet hashes the users to other owners, and the error of an event grows with the number of counters that it moves.
+ * With 40 users, chance varies that number by a quarter. So each event's figure counts the requests to this many fleets.
+ */
+const FLEETS = 4;
+
+const SETUPS = {
+  '2': { size: 2, delayMs: 0 },
+  '4': { size: 4, delayMs: 0 },
+  '4 with delay': { size: 4, delayMs: 2 },
+};
+
+/** In percent, for each situation. */
+type Errors = Record<string, number>;
 
 interface Result {
-  /** In percent. */
-  readonly exact: Record<string, number>;
-  readonly changing: Record<string, number>;
+  readonly exact: Errors;
+  readonly changing: Errors;
   readonly failed: number;
   readonly longestWaitMs: number;
 }
@@ -26,25 +39,50 @@ const range = (length: number): number[] => Array.from({ length }, (_, index) =>
 
 /** Runs with 2 and 4 proxies, and with 4 that are 2 ms apart in each direction. */
 export async function sharedLimitRows(): Promise<readonly Row[]> {
-  const results = { '2': await measure(2, 0), '4': await measure(4, 0), '4 with delay': await measure(4, 2) };
-  const worst = (name: string, part: 'exact' | 'changing', bound: number): Row => {
-    const figures = Object.entries(results).map(([fleet, result]) => [fleet, Object.entries(result[part])] as const);
-    const largest = Math.max(...figures.flatMap(([, errors]) => errors.map(([, error]) => Math.abs(error))));
-    const note = figures.map(([fleet, errors]) => `${fleet}: ${errors.map(([at, by]) => `${at} ${by}`).join(', ')}`);
-    return atMost(name, largest, bound, '%', note.join('; '));
-  };
-  const all = Object.values(results);
+  const all: Result[] = [];
+  const exact: Record<string, Errors> = {};
+  const changing: Record<string, Errors> = {};
+  for (const [name, { size, delayMs }] of Object.entries(SETUPS)) {
+    const first = await measure(size, delayMs, 'all');
+    const results = [first];
+    while (results.length < FLEETS) results.push(await measure(size, delayMs, 'changing'));
+    exact[name] = first.exact;
+    changing[name] = meanErrors(results.map((result) => result.changing));
+    all.push(...results);
+  }
   const failed = all.reduce((sum, result) => sum + result.failed, 0);
   const longestWait = Math.max(...all.map(({ longestWaitMs }) => longestWaitMs));
+  const worstEvent = largestError(all.map((result) => result.changing));
   return [
-    worst('shared-limit-error', 'exact', 2),
-    worst('shared-limit-error-changing', 'changing', 15),
+    errorRow('shared-limit-error', exact, 2),
+    errorRow('shared-limit-error-changing', changing, 15),
+    reported('shared-limit-error-one-event', worstEvent, '%', `the worst single event, for ${USERS} users`),
     atMost('shared-limit-failed', failed, 0, '', 'answers other than 200 and 429'),
     reported('shared-limit-wait-ms', longestWait, 'ms', 'the slowest request while a proxy is frozen'),
   ];
 }
 
-async function measure(size: number, delayMs: number): Promise<Result> {
+function errorRow(name: string, bySetup: Record<string, Errors>, bound: number): Row {
+  const notes = Object.entries(bySetup).map(([setup, errors]) => {
+    const figures = Object.entries(errors).map(([situation, error]) => `${situation} ${error}`);
+    return `${setup}: ${figures.join(', ')}`;
+  });
+  return atMost(name, largestError(Object.values(bySetup)), bound, '%', notes.join('; '));
+}
+
+function largestError(all: readonly Errors[]): number {
+  return Math.max(...all.flatMap((errors) => Object.values(errors).map(Math.abs)));
+}
+
+/** Too many requests in one fleet do not make up for too few in another. */
+function meanErrors(all: readonly Errors[]): Errors {
+  const means: Errors = {};
+  for (const [situation, error] of all.flatMap((errors) => Object.entries(errors)))
+    means[situation] = (means[situation] ?? 0) + Math.abs(error) / all.length;
+  return means;
+}
+
+async function measure(size: number, delayMs: number, situations: 'all' | 'changing'): Promise<Result> {
   const pod = await startServer(createServer((_, response) => response.end()));
   const listedAs = (address: string): string => (delayMs > 0 ? address.replace('127.0.1.', '127.0.2.') : address);
   const fleet = await Fleet.start(size, objectsOf(pod.port), { listedAs });
@@ -89,12 +127,16 @@ async function measure(size: number, delayMs: number): Promise<Result> {
   };
   const reloadAll = (): Promise<unknown> => Promise.all(fleet.proxies.map(({ site }) => site.ask('reload')));
   const lose = (signal: NodeJS.Signals): void => fleet.proxies.shift()?.signal(signal);
+  const withSameProxies = async (): Promise<Errors> => {
+    const errors = { bursts: await bursts(), steady: await steady('first'), reload: await across('reload', reloadAll) };
+    await delay(SETTLE_MS);
+    const [reloading] = await Promise.all([steady('second'), delay(3_000).then(reloadAll)]);
+    await delay(SETTLE_MS);
+    return { ...errors, 'steady with reload': reloading };
+  };
 
   const started = [...fleet.proxies];
-  const exact = { bursts: await bursts(), steady: await steady('first'), reload: await across('reload', reloadAll) };
-  await delay(SETTLE_MS);
-  const [reloading] = await Promise.all([steady('second'), delay(3_000).then(reloadAll)]);
-  await delay(SETTLE_MS);
+  const exact = situations === 'all' ? await withSameProxies() : {};
   const joins = await across('joins', () => fleet.join());
   started.push(fleet.at(size));
   const dies = await across('dies', () => lose('SIGKILL'));
@@ -105,7 +147,7 @@ async function measure(size: number, delayMs: number): Promise<Result> {
   pod.close();
   await network.terminate();
   return {
-    exact: { ...exact, 'steady with reload': reloading },
+    exact,
     changing: { joins, dies, freezes },
     failed: replies.filter(({ status }) => status !== 200 && status !== 429).length,
     longestWaitMs: Math.max(...replies.slice(beforeFreeze).map(({ ms }) => ms)),

@@ -120,7 +120,13 @@ export const LONG_SUITES: Suites = {
     run: async () => (await import('../failover-rows.js')).failoverRows(FAILOVER_ROWS),
   },
   'shared-limits': {
-    rows: ['shared-limit-error', 'shared-limit-error-changing', 'shared-limit-failed', 'shared-limit-wait-ms'],
+    rows: [
+      'shared-limit-error',
+      'shared-limit-error-changing',
+      'shared-limit-error-one-event',
+      'shared-limit-failed',
+      'shared-limit-wait-ms',
+    ],
     isolated: true,
     run: async () => (await import('../shared-limit-rows.js')).sharedLimitRows(),
   },
