@@ -118,7 +118,7 @@ export class Installation {
       detached: true,
       env: { ...process.env, RENDERGATE_ZONE: ZONES.own },
     });
-    this.#haproxy.stderr?.on('data', (data) => (this.#haproxyLog = (this.#haproxyLog + data).slice(-2_000)));
+    this.#haproxy.stderr?.on('data', (data) => (this.#haproxyLog = (this.#haproxyLog + data).slice(-4_000)));
     await this.settled();
   }
 
@@ -209,11 +209,13 @@ export class Installation {
     return { begun: count('reloading HAProxy'), finished: count('HAProxy reloaded') };
   }
 
-  /** The end of both logs. */
+  /** The end of both logs, with the whole report of a crashed HAProxy. */
   logs(): string {
     const lines = this.#server?.log.lines.filter(({ msg }) => msg !== 'event').slice(-12) ?? [];
     const server = lines.map((line) => JSON.stringify({ ...line, pid: undefined, hostname: undefined }).slice(0, 500));
-    return [...server, ...this.#haproxyLog.trim().split('\n').slice(-4)].join('\n');
+    const haproxy = this.#haproxyLog.trim().split('\n');
+    const crash = haproxy.findIndex((line) => line.startsWith('FATAL'));
+    return [...server, ...haproxy.slice(crash === -1 ? -4 : crash)].join('\n');
   }
 
   close(): void {

@@ -2,6 +2,7 @@
 import { endpointOf, parseBackend, type Server } from './backend.js';
 import { definitionOf, inheritedBy, type LiveState, withDraining } from './live-state.js';
 import { headerOf, type Section } from './sections.js';
+import { checkSocketsOf } from './server-limits.js';
 import type { WorkerClient } from './worker-client.js';
 
 export interface Session {
@@ -47,6 +48,7 @@ export async function deleteBackend(session: Session, title: string, signal: Abo
   session.state = {
     ...withDraining(session.state, name, draining),
     backends: session.state.backends.set(definition, headerOf(definition)),
+    spareSockets: session.state.spareSockets + checkSocketsOf(serving),
   };
   for (const server of draining.keys())
     await worker.run({ verb: 'disable server', subject: `${name}/${server}` }, signal);

@@ -10,6 +10,7 @@ import { type Features, featuresOf } from './features.js';
 import { type FileUse, isTlsFile } from './file-uses.js';
 import { loadConfig, type LoadedConfig } from './loaded-config.js';
 import type { Line, Section, Sections } from './sections.js';
+import { spareCheckSockets } from './server-limits.js';
 import { storeKey } from './tls-store.js';
 
 /** The text of a file of the output, or undefined if there is none. */
@@ -33,6 +34,8 @@ export interface LiveState {
   readonly retained: ReadonlySet<string>;
   /** Last resorts, as `backend/name`, that count as in service but are disabled because their backend is held. */
   readonly suspended: ReadonlySet<string>;
+  /** How many more servers with a health check the worker can take. */
+  readonly spareSockets: number;
   /** The text of each map, in the order of first use in the configuration. */
   readonly maps: ReadonlyMap<string, string>;
   readonly crtLists: ReadonlyMap<string, CrtList>;
@@ -53,7 +56,7 @@ export interface LiveState {
 }
 
 /** The state of a worker that has just loaded an output. Reads the files that it uses, except certificates. */
-export function initialState(read: ReadFile, version?: string): LiveState {
+export function initialState(read: ReadFile, version?: string, maxconn = Infinity): LiveState {
   const text = read(MAIN_FILE);
   if (text === undefined) throw new Error(`${MAIN_FILE} cannot be read`);
   const config = loadConfig(text);
@@ -83,6 +86,7 @@ export function initialState(read: ReadFile, version?: string): LiveState {
     draining: PersistentMap(),
     retained: new Set(),
     suspended: new Set(),
+    spareSockets: spareCheckSockets(maxconn),
     maps,
     crtLists,
     tlsStore: PersistentSet(tlsFiles.map(storeKey)),

@@ -21,6 +21,7 @@ import {
 import { planMaps } from './plan-map.js';
 import { planServers, withHeldServers } from './plan-servers.js';
 import { hasServers, headerOf, type Section, splitSections } from './sections.js';
+import { checkSocketsOf, ServerQuota } from './server-limits.js';
 import { mapsBeforeReload, retainSelected } from './server-selection.js';
 import { assertSniOrder, renewalConflicts } from './sni-order.js';
 import { compareStructure } from './structure.js';
@@ -72,6 +73,7 @@ class Planner {
   /** Take certificates, backends and servers out of service. They run last, when no route needs those. */
   readonly #removals: Command[] = [];
   readonly #pendingBackends = new Set<Section>();
+  readonly #quota = new ServerQuota();
   #reload: ReloadRequired | undefined;
   #renewalConflicts: ReadonlyMap<string, ReloadRequired> | undefined;
   #titles: ReadonlySet<string> | undefined;
@@ -259,19 +261,25 @@ class Planner {
     const inherited = inheritedBy(this.state, loaded);
     if (inherited === undefined) throw new ReloadRequired('server', `backend ${name} depends on a conditional block`);
     const { servers } = parseBackend(backends.get(loaded, loaded), inherited);
+    const desired = parseBackend(section, inherited).servers;
+    const spareSockets = this.state.spareSockets + checkSocketsOf(servers) - checkSocketsOf(desired);
+    if (spareSockets < 0)
+      throw new ReloadRequired('server', `HAProxy has too few sockets for the health checks of backend ${name}`);
     const plan = planServers({
       name,
       live: { ...parseBackend(loaded, inherited), servers },
       draining: draining.get(name) ?? new Map(),
-      desired: parseBackend(section, inherited).servers,
+      desired,
       features,
     });
+    this.#quota.take(name, plan.additions);
     this.#load(plan.tlsFiles);
     this.#emit('server', plan.additions);
     this.#emit('server', plan.removals, this.#removals);
     this.state = {
       ...withDraining(this.state, name, plan.draining),
       backends: backends.set(loaded, section),
+      spareSockets,
       serverFiles: serverFiles.union(plan.tlsFiles.map((file) => file.name)),
     };
   }

@@ -24,9 +24,10 @@ export interface Resumed {
   readonly changes: readonly Change[];
 }
 
-/** The release, and the last line number of each crt-list, which HAProxy does not report. */
-export function checkpointOf(current: string, { crtLists }: LiveState): string {
-  return [basename(realpathSync(current)), ...[...crtLists.values()].map(({ lastLine }) => lastLine)].join('/');
+/** The release, and what HAProxy does not report: the last line number of each crt-list, and the spare sockets. */
+export function checkpointOf(current: string, { crtLists, spareSockets }: LiveState): string {
+  const lastLines = [...crtLists.values()].map(({ lastLine }) => lastLine);
+  return [basename(realpathSync(current)), ...lastLines, spareSockets].join('/');
 }
 
 /** The state of the worker, and how `current` differs from it. Throws if either is unknown. */
@@ -36,15 +37,15 @@ export async function resume(
   signal: AbortSignal,
 ): Promise<Resumed & { state: LiveState }> {
   const checkpoint = await worker.readCheckpoint(signal);
-  const [release = '', ...lastLines] = (checkpoint || (await worker.firstRelease(signal))).split('/');
+  const [release = '', ...numbers] = (checkpoint || (await worker.firstRelease(signal))).split('/');
   if (!/^\w/.test(release)) throw new ReloadRequired('unknown-state', 'HAProxy has no record of its release');
   const published = realpathSync(current);
   const running = join(dirname(published), release);
-  const initial = initialState(readerOf(running), worker.version);
+  const initial = initialState(readerOf(running), worker.version, worker.maxconn);
   const isNew = checkpoint === '';
   return {
     isNew,
-    state: isNew ? initial : await withRuntimeChanges(initial, worker, lastLines, signal),
+    state: isNew ? initial : await withRuntimeChanges(initial, worker, numbers, signal),
     changes: running === published ? [] : await changesBetween(running, published),
   };
 }
@@ -53,17 +54,19 @@ export async function resume(
 async function withRuntimeChanges(
   initial: LiveState,
   worker: WorkerClient,
-  lastLines: readonly string[],
+  numbers: readonly string[],
   signal: AbortSignal,
 ): Promise<LiveState> {
   let state = initial;
   const crtLists = new Map<string, CrtList>();
   for (const [name, { text, entries }] of state.crtLists) {
     const listing = await worker.show('ssl crt-list -n', name, signal);
-    const lastLine = Number(lastLines[crtLists.size]);
+    const lastLine = Number(numbers[crtLists.size]);
     crtLists.set(name, { text, entries: renumber(name, entries, listing), lastLine });
   }
-  state = { ...state, crtLists };
+  // The checkpoints of 0.4 and earlier end before this number.
+  const spareSockets = Number(numbers[crtLists.size] ?? state.spareSockets);
+  state = { ...state, crtLists, spareSockets };
   if (state.features.dynamicBackends && state.config.allowsDynamicBackends)
     state = withLeftoverBackends(state, await worker.show('backend', '', signal));
   return withLeftoverServers(state, await worker.show('servers', 'state', signal));

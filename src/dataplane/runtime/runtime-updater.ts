@@ -53,7 +53,7 @@ export class RuntimeUpdater {
       try {
         const worker = await WorkerClient.connect(this.target.socket, this.#closed.signal);
         this.#lastWorker = worker.identity;
-        this.#session = this.#sessionWith(worker, initialState(readerOf(releasePath), worker.version));
+        this.#session = this.#sessionWith(worker, initialState(readerOf(releasePath), worker.version, worker.maxconn));
         await worker.writeCheckpoint(checkpointOf(releasePath, this.#session.state), this.#closed.signal);
       } catch (error) {
         this.#invalidate(error);

@@ -23,15 +23,16 @@ export class WorkerClient {
     private readonly session: MasterSession,
     private readonly master: MasterState,
     readonly identity: string,
+    readonly maxconn: number,
   ) {}
 
   static async connect(socket: string, signal: AbortSignal): Promise<WorkerClient> {
     const session = new MasterSession(socket);
     const master = parseProcesses(await ask(session, 'show proc', signal));
     if (master?.workers.length !== 1) throw new ReloadRequired('command-failed', 'HAProxy reports no running worker');
-    const { identity } = await describeWorker(session, master.workers[0] ?? 0, signal);
+    const { identity, maxconn } = await describeWorker(session, master.workers[0] ?? 0, signal);
     if (identity === undefined) throw new ReloadRequired('command-failed', NO_ANSWER);
-    return new WorkerClient(session, master, identity);
+    return new WorkerClient(session, master, identity, maxconn);
   }
 
   get pid(): number {
@@ -143,11 +144,15 @@ async function describeWorker(
   session: MasterSession,
   pid: number,
   signal: AbortSignal,
-): Promise<{ identity: string | undefined; isStopping: boolean }> {
+): Promise<{ identity: string | undefined; isStopping: boolean; maxconn: number }> {
   const info = await ask(session, `@!${pid} show info float`, signal);
   // A restarted container has the same process ids, so the start time is part of the identity.
   const started = /^Start_time_sec: (\S+)/m.exec(info)?.[1];
-  return { identity: started && `${pid} ${started}`, isStopping: /^Stopping: 1/m.test(info) };
+  return {
+    identity: started && `${pid} ${started}`,
+    isStopping: /^Stopping: 1/m.test(info),
+    maxconn: Number(/^Hard_maxconn: (\d+)/m.exec(info)?.[1] ?? 0),
+  };
 }
 
 async function ask(session: MasterSession, command: string, signal: AbortSignal): Promise<string> {
