@@ -18,6 +18,13 @@ export interface ApiCall {
   /** Default: JSON. */
   readonly accept?: string;
   readonly signal?: AbortSignal;
+  /** Only calls with the same pool share connections. */
+  readonly pool?: string;
+}
+
+interface ConnectionPool {
+  readonly dispatcher: Dispatcher;
+  readonly tls: TlsSettings;
 }
 
 export interface ApiClientOptions extends KubeconfigOptions {
@@ -43,7 +50,7 @@ export class ApiClient {
   /** About how long each watch request should last. */
   readonly watchMs: number;
   readonly #answerMs: number;
-  #pool: { readonly dispatcher: Dispatcher; readonly tls: TlsSettings } | undefined;
+  readonly #pools = new Map<string, ConnectionPool>();
 
   /** Throws if the kubeconfig is missing or unreadable, or lacks the context. */
   constructor({ answerMs = ANSWER_MS, impersonate, ...source }: ApiClientOptions = {}) {
@@ -90,7 +97,7 @@ export class ApiClient {
 
   async close(): Promise<void> {
     this.#credentials.close();
-    await this.#pool?.dispatcher.destroy();
+    await Promise.all([...this.#pools.values()].map(({ dispatcher }) => dispatcher.destroy()));
   }
 
   /** undici ignores the signal while it connects, which can take `CONNECT_MS`. */
@@ -104,7 +111,7 @@ export class ApiClient {
     const credentials = await this.#credentials.get();
     const { method = 'GET', path, query, body, contentType = JSON_TYPE, accept = JSON_TYPE, signal } = call;
     const base = new URL(this.server);
-    const response = await this.#dispatcher(credentials.tls).request({
+    const response = await this.#dispatcher(credentials.tls, call.pool).request({
       origin: base.origin,
       path: base.pathname.replace(/\/$/, '') + path,
       method,
@@ -129,15 +136,16 @@ export class ApiClient {
     return apiError(`${call.method ?? 'GET'} ${call.path}`, status, text, Array.isArray(after) ? after[0] : after);
   }
 
-  #dispatcher(tls: TlsSettings): Dispatcher {
-    if (this.#pool === undefined || !isDeepStrictEqual(tls, this.#pool.tls)) {
-      // Requests in flight finish on the old connections.
-      this.#pool?.dispatcher.close().catch(() => undefined);
-      const connectMs = Math.min(CONNECT_MS, this.#answerMs);
-      const idleMs = Math.ceil(IDLE_MS * Math.min(1, this.watchMs / ANSWER_MS));
-      this.#pool = { tls, dispatcher: apiDispatcher(tls, this.#proxyUrl, { connectMs, idleMs }) };
-    }
-    return this.#pool.dispatcher;
+  #dispatcher(tls: TlsSettings, name = 'default'): Dispatcher {
+    const pool = this.#pools.get(name);
+    if (pool !== undefined && isDeepStrictEqual(tls, pool.tls)) return pool.dispatcher;
+    // Requests in flight finish on the old connections.
+    pool?.dispatcher.close().catch(() => undefined);
+    const connectMs = Math.min(CONNECT_MS, this.#answerMs);
+    const idleMs = Math.ceil(IDLE_MS * Math.min(1, this.watchMs / ANSWER_MS));
+    const dispatcher = apiDispatcher(tls, this.#proxyUrl, { connectMs, idleMs });
+    this.#pools.set(name, { tls, dispatcher });
+    return dispatcher;
   }
 }
 

@@ -87,7 +87,8 @@ export class LeaseClient {
 
   async #send(call: ApiCall, outer: AbortSignal): Promise<Lease> {
     const began = performance.now();
-    const send = (signal: AbortSignal): Promise<Lease> => this.options.client.json({ ...call, signal });
+    // In a shared pool, a watch could take the idle connection, and a renewal would wait for a new handshake.
+    const send = (signal: AbortSignal): Promise<Lease> => this.options.client.json({ ...call, signal, pool: 'lease' });
     const lease = await withTimeout(this.timeoutMs, send, outer);
     this.#latenciesMs = [this.#latenciesMs[1], performance.now() - began];
     if (lease.metadata.resourceVersion !== this.#lease?.metadata.resourceVersion) this.#changedAt = performance.now();
