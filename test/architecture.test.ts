@@ -64,6 +64,7 @@ it('lets only the listed modules know the shipped templates', () => {
     'dataplane/runtime/plan-servers.ts',
     'dataplane/runtime/route-table.ts',
     'dataplane/runtime/sections.ts',
+    'dataplane/runtime/server-limits.ts',
     'dataplane/tracing/span-sample.ts',
     'dataplane/tracing/tracing.ts',
     'render/report/marked-root.ts',
