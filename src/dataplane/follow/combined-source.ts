@@ -12,7 +12,7 @@ export interface CombinedSourceOptions {
   readonly secrets: SecretSource;
   readonly copy: LocalCopy | undefined;
   readonly order: PublicationOrder;
-  readonly onReceived: (index: OccurrenceIndex) => void;
+  readonly onReceived: (index: OccurrenceIndex, signal: AbortSignal) => Promise<void>;
 }
 
 /** A starting proxy waits this long for the servers, before it takes Secrets that may be behind. */
@@ -62,12 +62,12 @@ export class CombinedSource implements OccurrenceSource {
     return part;
   }
 
-  received(index: OccurrenceIndex): void {
+  received(index: OccurrenceIndex, signal: AbortSignal): Promise<void> {
     const { copy, order, onReceived } = this.options;
     this.#restored = undefined;
     copy?.saveIndex(index);
     order.received(index);
-    onReceived(index);
+    return onReceived(index, signal);
   }
 
   async #fetch(digest: string, signal: AbortSignal): Promise<Buffer> {

@@ -14,8 +14,8 @@ export interface OccurrenceSource {
   newest(): OccurrenceIndex | undefined;
   /** Rejects unless the part has this digest. */
   part(digest: string, signal: AbortSignal): Promise<Buffer>;
-  /** All parts of this occurrence have arrived. */
-  received?(index: OccurrenceIndex): void;
+  /** All parts of this occurrence have arrived. It is applied when this has resolved. */
+  received?(index: OccurrenceIndex, signal: AbortSignal): Promise<void>;
   readonly problem: string | undefined;
 }
 
@@ -111,7 +111,7 @@ export class OccurrenceFollower {
     if (index === undefined || index === before?.index) return;
     const publication = index.digest === before?.index.digest ? before.publication : await this.#decoder.decode(index);
     this.#received = { index, publication };
-    source.received?.(index);
+    await source.received?.(index, this.#closing.signal);
   }
 
   async #apply(): Promise<void> {

@@ -53,7 +53,13 @@ export class Subscription {
         isApiLive: () => secrets.reflector.isLive || secrets.reflector.lacksPermission,
         log,
       });
-    this.#source = new CombinedSource({ stream, secrets, copy, order, onReceived: (index) => this.#onReceived(index) });
+    this.#source = new CombinedSource({
+      stream,
+      secrets,
+      copy,
+      order,
+      onReceived: (index, signal) => this.#onReceived(index, signal),
+    });
     this.follower = new OccurrenceFollower({
       source: this.#source,
       confirmedPods: () => (confirmation === undefined ? 'all' : confirmation.pods),
@@ -174,9 +180,12 @@ export class Subscription {
     this.#update();
   }
 
-  #onReceived({ digest }: OccurrenceIndex): void {
+  async #onReceived({ digest }: OccurrenceIndex, signal: AbortSignal): Promise<void> {
     this.#confirmation?.received(digest);
     this.#update();
+    // A table that is older than the publication lacks its new Pods, which would count as withdrawn.
+    const usesTable = typeof this.#confirmation?.pods === 'object';
+    if (usesTable) await this.#stream.refreshEndpoints(signal);
   }
 
   #update(): void {

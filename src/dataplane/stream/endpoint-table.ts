@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
@@ -30,7 +31,7 @@ export class EndpointIndex implements ClusterSink {
   /** @param alias The watch of EndpointSlices. */
   constructor(readonly alias: string) {}
 
-  /** Identifies what `packed` returns from now on. */
+  /** Changes with the table. */
   version(): string {
     if (this.#hasChanged && performance.now() >= this.#versionAt + REPACK_MS) {
       this.#hasChanged = false;
@@ -41,7 +42,10 @@ export class EndpointIndex implements ClusterSink {
     return this.#version;
   }
 
-  packed(): Promise<Buffer> {
+  /** Has every change that came before the call. */
+  async packed(): Promise<Buffer> {
+    const outdated = this.#hasChanged ? this.#version : undefined;
+    while (this.version() === outdated) await delay(Math.max(1, this.#versionAt + REPACK_MS - performance.now()));
     return (this.#packed ??= promisify(gzip)(`[${[...this.#rows.values()].join()}]`));
   }
 

@@ -1,5 +1,6 @@
 import { followObject } from '../../cluster/watch/follow-object.js';
 import type { Reflector } from '../../cluster/watch/reflector.js';
+import { limitOf, unlessAborted } from '../../util/limited-signal.js';
 import { messageOf } from '../../util/system-error.js';
 import type { LocalCopy } from '../follow/local-copy.js';
 import type { PublishedSecrets } from '../follow/secret-source.js';
@@ -27,6 +28,7 @@ interface FetchedTable {
   readonly table: EndpointTable;
   readonly from: ServerConnection;
   readonly version: string | undefined;
+  readonly askedAt: number;
   /** When that server last had this version. */
   currentAt: number;
 }
@@ -70,14 +72,9 @@ export class StreamClient {
     this.#access.start();
   }
 
-  /**
-   * The endpoints of a server with a live watch. They are fetched only while this is being called. The server that saw
-   * a change last is preferred, because the watch of another may hang without its knowledge.
-   */
+  /** The endpoints of a server with a live watch. They are fetched only while this is being called. */
   endpoints(): EndpointTable | undefined {
-    const changedAt = ({ state }: ServerConnection): number => state?.endpointsChangedAt ?? 0;
-    const live = this.pool.connected.filter(({ state }) => state?.endpointsVersion !== undefined);
-    const [server] = live.sort((a, b) => changedAt(b) - changedAt(a));
+    const server = this.#endpointServer();
     if (server === undefined) return undefined;
 
     const now = performance.now();
@@ -86,6 +83,15 @@ export class StreamClient {
     else if (!this.#fetching.has(server)) void this.#fetchEndpoints(server);
     const isRecent = fetched !== undefined && now < fetched.currentAt + TABLE_INTERVALS * this.options.query.intervalMs;
     return isRecent ? fetched.table : undefined;
+  }
+
+  /** Fetches the endpoints, although the server may not have announced a change yet. Waits for at most one interval. */
+  async refreshEndpoints(signal: AbortSignal): Promise<void> {
+    const server = this.#endpointServer();
+    if (server === undefined) return;
+    const limit = limitOf(signal, this.options.query.intervalMs);
+    await unlessAborted(this.#fetchEndpoints(server), limit.signal);
+    limit.lift();
   }
 
   async close(): Promise<void> {
@@ -97,14 +103,22 @@ export class StreamClient {
     if (access) this.pool.configure({ tls: access.tls, addresses: [...(this.options.servers ?? access.addresses)] });
   }
 
+  /** The server that saw a change last, because the watch of another may hang without its knowledge. */
+  #endpointServer(): ServerConnection | undefined {
+    const changedAt = ({ state }: ServerConnection): number => state?.endpointsChangedAt ?? 0;
+    const live = this.pool.connected.filter(({ state }) => state?.endpointsVersion !== undefined);
+    return live.sort((a, b) => changedAt(b) - changedAt(a))[0];
+  }
+
   async #fetchEndpoints(from: ServerConnection): Promise<void> {
     const version = from.state?.endpointsVersion;
-    const replaced = this.#fetched;
+    const askedAt = performance.now();
     this.#fetching.add(from);
     try {
       const table = await unpackEndpoints(await from.get(ENDPOINTS_PATH));
       // A slow server's answer must not replace one that has overtaken it.
-      if (this.#fetched === replaced) this.#fetched = { table, from, version, currentAt: performance.now() };
+      const isOvertaken = this.#fetched !== undefined && this.#fetched.askedAt > askedAt;
+      if (!isOvertaken) this.#fetched = { table, from, version, askedAt, currentAt: performance.now() };
       this.options.onChange();
     } catch (error) {
       this.options.log.debug({ problem: messageOf(error) }, 'cannot fetch the endpoints');

@@ -115,6 +115,28 @@ it("disables only a withdrawn address by another server's watch, and all once no
   ]);
 }, 60_000);
 
+it('does not disable the new Pods of a publication that no leader confirms', async () => {
+  leader.isLive = false;
+  await start(600_000);
+  await runs('first');
+  for (const pod of ['10.0.0.7', '10.0.0.8']) {
+    standby.see({ api: [pod] });
+    await leader.publish(pod, configOf({ ...PODS, api: [pod] }));
+    await until(() => history().at(-1).startsWith(pod));
+  }
+  expect(history()).toEqual(['first', '10.0.0.7', '10.0.0.8']);
+});
+
+it('applies such a publication even if the server does not send its endpoints', async () => {
+  leader.isLive = false;
+  await start();
+  await runs('first');
+  standby.endpoints.packed = () => new Promise(() => undefined);
+  await publish(leader, 'second');
+  await runs('second');
+  expect(history()).toEqual(['first', 'second']);
+});
+
 it('does not let a request that the API server never answers hold up a new leader', async () => {
   leader.term = undefined;
   const asked = new Promise((resolve) => (answerPart = resolve));
