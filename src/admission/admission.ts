@@ -10,7 +10,7 @@ import { answerReview, recordOf } from './answer.js';
 import { Backlog } from './backlog.js';
 import { BadObjects } from './bad-objects.js';
 import { CheckBatcher } from './check-batcher.js';
-import { type Attempt, ContinuedReviews, KEPT_MS, type VerdictNeed } from './continued-reviews.js';
+import { type Attempt, ContinuedReviews, type VerdictNeed } from './continued-reviews.js';
 import { budgetOf } from './deadline.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { type Decision, denied, type Judgement, unjudged, withoutWork } from './decision.js';
@@ -203,8 +203,8 @@ export class Admission {
   }
 
   /**
-   * Judges a change for an offline command, and adds it to the ledger if it is admitted. Where the webhook would let a client retry,
-   * this waits. The judgement's render lives as long as `call.handles`.
+   * Judges a change for an offline command, and adds it to the ledger if it is admitted.
+   * The judgement's render lives as long as `call.handles`.
    */
   async judge(
     reviewed: ReviewedChange,
@@ -212,10 +212,7 @@ export class Admission {
   ): Promise<Judgement> {
     const request = { ...call, reviewed, user: '' };
     const { place, judgement } = this.#start(request, new ReviewProgress(call.handles));
-    if (!(await endsInTime(request, judgement)) && place.progress.isCostly) {
-      place.progress.hasMissedDeadline = true;
-      await endsInTime({ ...request, deadline: call.deadline + KEPT_MS }, judgement);
-    }
+    await endsInTime(request, judgement);
     place.leave();
     return judgement;
   }

@@ -2,10 +2,13 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { setImmediate } from 'node:timers/promises';
+import { acceptsOf, EmbeddedCluster } from '../../src/manifests/embedded-cluster.js';
 import { RenderHost } from '../../src/render/host/render-host.js';
+import { Engine } from '../../src/tools/offline/engine.js';
 import { component, renderConfig, site } from '../support/render-config.js';
-import { KEPT } from '../support/rooted-host.js';
+import { KEPT, rootedHost } from '../support/rooted-host.js';
 import { openRooted } from '../support/runtime-world.js';
+import { ScriptedChecker } from '../support/scripted-checker.js';
 import { post } from './posting.js';
 
 /** Long enough to be caught at it, and far below the limits. */
@@ -71,5 +74,39 @@ describe('a pause that outlasts the timeout', () => {
     const reply = host.reconcile({ timeoutMs: 2_000, boundsCold: true }, new AbortController().signal, KEPT);
     await pauseDuring(reply, host, 'a', 2.2);
     expect(await reply).toMatchObject({ kind: 'rendered' });
+  });
+
+  it('does not cost an offline command its verdict, although it outlasts admission.budget too', async () => {
+    const engine = new Engine({
+      config: { ...config, admission: { ...config.admission, budgetMs: 1_200 } },
+      cluster: new EmbeddedCluster('.', acceptsOf(config.watchedResources)),
+      checker: new ScriptedChecker(),
+    });
+    close = () => engine.close();
+    await engine.start();
+    const review = jest.spyOn(engine.host, 'review');
+    await untilTimedOut(async (name) => {
+      review.mockClear();
+      const change = site(name, { line: name });
+      const judgement = engine.judge({ change, operation: 'CREATE', label: name, title: name, dryRun: true });
+      await pauseDuring(judgement, engine.host, name, 1.4);
+      expect((await judgement).decision).toMatchObject({ kind: 'allowed', reason: 'passed' });
+      return review.mock.calls.length > 1;
+    });
+  });
+});
+
+describe('a render that is repeated with a longer timeout', () => {
+  it('is not stopped by the timeout of the review before it', async () => {
+    const host = await rootedHost(renderConfig({ components: [component('site', '<% for (;;); %>')] }));
+    close = () => host.close();
+    const body = { change: site('endless', {}), without: [], expiresAt: Date.now() + 60_000 };
+    const first = host.request('review', { ...body, timeoutMs: 500 });
+    const startedAt = performance.now();
+    const repeated = host.request('review', { ...body, timeoutMs: 2_000 });
+    expect((await first).render.kind).toBe('timeout');
+    expect((await repeated).render.kind).toBe('timeout');
+    // A slow machine can only add to this time.
+    expect(performance.now() - startedAt).toBeGreaterThan(2_000);
   });
 });

@@ -119,25 +119,25 @@ export class RequestLoop {
     }
   }
 
-  /** Returns when the slack is used up, or at a request of another kind. */
+  /** Returns when the slack is used up, or at a request that cannot share the timeout. */
   #serveReviews(timeoutMs: number): void {
     const slackMs = this.reviewer.maxTimeoutMs(timeoutMs) - timeoutMs;
     const until = performance.now() + slackMs;
     try {
-      runBounded(() => this.#answerUntil(until), timeoutMs + slackMs);
+      runBounded(() => this.#answerUntil(until, timeoutMs), timeoutMs + slackMs);
     } catch (error) {
       if (!(error instanceof TimedOut)) throw error;
       this.#stopped();
     }
   }
 
-  #answerUntil(until: number): void {
+  #answerUntil(until: number, timeoutMs: number): void {
     for (;;) {
       const leftMs = until - performance.now();
       if (leftMs <= 0) return;
       const [request] = this.#inbox;
       if (request === undefined) this.#await(leftMs);
-      else if (sharesTimeout(request)) this.#answer(request);
+      else if (sharesTimeout(request, timeoutMs)) this.#answer(request);
       else return;
     }
   }
@@ -160,7 +160,9 @@ export class RequestLoop {
   }
 }
 
-/** A review that has paused before has a longer timeout. */
-function sharesTimeout({ name, body }: RequestMessage): boolean {
-  return name === 'review' ? (body as ThreadApi['review'][0]).session === undefined : REVIEW_NOTIFICATIONS.has(name);
+/** A review has a longer timeout if it has paused before, or if it repeats a render that a slow machine has held up. */
+function sharesTimeout({ name, body }: RequestMessage, sharedMs: number): boolean {
+  if (name !== 'review') return REVIEW_NOTIFICATIONS.has(name);
+  const { session, timeoutMs } = body as ThreadApi['review'][0];
+  return session === undefined && timeoutMs === sharedMs;
 }

@@ -1,4 +1,5 @@
 import pino from 'pino';
+import { KEPT_MS } from '../../admission/continued-reviews.js';
 import type { Judgement } from '../../admission/decision.js';
 import type { ReviewedChange } from '../../admission/reviewed-change.js';
 import { createRuntime, openChecker, type Runtime, type RuntimeOptions } from '../../app/runtime.js';
@@ -143,13 +144,13 @@ export class Engine {
     return this.runtime.checker.check({ files, lane: 'reconcile', signal: this.#closing.signal });
   }
 
-  /** Reviews a change against the accepted root, as the webhook does. */
+  /** Reviews a change against the accepted root, as the webhook does. Nobody retries here, so it also gets the time of the retries. */
   judge(change: ReviewedChange, options: JudgeOptions = {}): Promise<Judgement> {
     const { handles = this.#kept, budgetMs = this.config.admission.budgetMs, isolated = false } = options;
     const admission = isolated ? this.runtime.isolatedAdmission() : this.runtime.admission;
     const receivedAt = performance.now();
     // Offline, no later render would bring a root, so there is nothing to wait for.
-    const deadline = receivedAt + (this.host.rooted ? budgetMs : 0);
+    const deadline = receivedAt + (this.host.rooted ? budgetMs + KEPT_MS : 0);
     return admission.judge(change, { receivedAt, deadline, handles, signal: this.#closing.signal });
   }
 
