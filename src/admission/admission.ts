@@ -212,6 +212,9 @@ export class Admission {
   ): Promise<Judgement> {
     const request = { ...call, reviewed, user: '' };
     const { place, judgement } = this.#start(request, new ReviewProgress(call.handles));
+    // As in the webhook, a check that starts after the budget gets the longer timeout.
+    const budgetEnd = call.receivedAt + this.options.config.admission.budgetMs;
+    place.progress.hasMissedDeadline = !(await endsInTime({ ...request, deadline: budgetEnd }, judgement));
     await endsInTime(request, judgement);
     place.leave();
     return judgement;

@@ -2,10 +2,11 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { setImmediate } from 'node:timers/promises';
+import { USUAL_COMMAND } from '../../src/config/render-config.js';
 import { acceptsOf, EmbeddedCluster } from '../../src/manifests/embedded-cluster.js';
 import { RenderHost } from '../../src/render/host/render-host.js';
 import { Engine } from '../../src/tools/offline/engine.js';
-import { component, renderConfig, site } from '../support/render-config.js';
+import { component, output, renderConfig, site } from '../support/render-config.js';
 import { KEPT, rootedHost } from '../support/rooted-host.js';
 import { openRooted } from '../support/runtime-world.js';
 import { ScriptedChecker } from '../support/scripted-checker.js';
@@ -77,10 +78,17 @@ describe('a pause that outlasts the timeout', () => {
   });
 
   it('does not cost an offline command its verdict, although it outlasts admission.budget too', async () => {
+    const checker = new ScriptedChecker();
+    const check = jest.spyOn(checker, 'check');
     const engine = new Engine({
-      config: { ...config, admission: { ...config.admission, budgetMs: 1_200 } },
+      config: renderConfig({
+        components: [component('site', `backend ${TEMPLATE}`)],
+        outputs: [output('haproxy.cfg', "global\ndefaults\n  mode http\n<%~ group('lines') %>\n")],
+        check: { scope: 'change', command: USUAL_COMMAND },
+        admission: { renderTimeoutMs: 1_000, budgetMs: 1_200 },
+      }),
       cluster: new EmbeddedCluster('.', acceptsOf(config.watchedResources)),
-      checker: new ScriptedChecker(),
+      checker,
     });
     close = () => engine.close();
     await engine.start();
@@ -93,6 +101,8 @@ describe('a pause that outlasts the timeout', () => {
       expect((await judgement).decision).toMatchObject({ kind: 'allowed', reason: 'passed' });
       return review.mock.calls.length > 1;
     });
+    // Like the check of a retry, it gets the longer timeout.
+    expect(check).toHaveBeenLastCalledWith(expect.objectContaining({ lane: 'admission', isSlow: true }));
   });
 });
 
