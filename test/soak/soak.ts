@@ -36,6 +36,12 @@ interface Sample {
   readonly published: number;
 }
 
+interface WrongReview {
+  /** The status code, and the one that was expected. */
+  readonly outcome: string;
+  readonly message: string;
+}
+
 /** Runs a serving process under changes and reviews, and tells what came of it. */
 export async function soak(
   cluster: SoakCluster,
@@ -73,7 +79,7 @@ export async function soak(
 
 class SoakRun {
   readonly changes: Changes;
-  readonly #reviews = { allowed: 0, denied: 0, wrong: [] as string[] };
+  readonly #reviews = { allowed: 0, denied: 0, wrong: [] as WrongReview[] };
   readonly #failures: string[] = [];
   #doneInTime = 0;
 
@@ -123,7 +129,7 @@ class SoakRun {
       this.#amount(length),
       finding(
         wrong.length === 0,
-        `${allowed} reviews allowed, ${denied} denied, ${wrong.length} wrong ${wrong[0] ?? ''}`,
+        `${allowed} reviews allowed, ${denied} denied, ${wrong.length} wrong\n${describeOutcomes(wrong)}`,
       ),
       finding(lost.length === 0, `the render thread was lost ${lost.length} times`),
     ];
@@ -144,7 +150,9 @@ class SoakRun {
     const object = isBad ? badIngress(name) : ingress(name);
     const reply = readReply(await this.server.post(reviewOf(object), '10s'));
     const code = Number(reply.status['code'] ?? 200);
-    if (code !== (isBad ? 422 : 200)) wrong.push(`${name}: ${code} ${reply.message}`);
+    const expected = isBad ? 422 : 200;
+    if (code !== expected)
+      wrong.push({ outcome: `${code} instead of ${expected}`, message: `${name}: ${reply.message}` });
     else if (isBad) this.#reviews.denied++;
     else this.#reviews.allowed++;
   }
@@ -166,6 +174,16 @@ class SoakRun {
     );
     return sample;
   }
+}
+
+/** One example of each outcome, so that many timeouts cannot hide one false verdict. */
+function describeOutcomes(reviews: readonly WrongReview[]): string {
+  const outcomes = new Set(reviews.map(({ outcome }) => outcome));
+  const lines = [...outcomes].map((outcome) => {
+    const messages = reviews.filter((review) => review.outcome === outcome).map(({ message }) => message);
+    return `  ${messages.length} got ${outcome}, such as ${messages[0]}`;
+  });
+  return lines.join('\n');
 }
 
 /** Whether the published files become those, before it is given up. */
