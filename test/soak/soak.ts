@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median } from '../../bench/statistics.js';
+import { groupBy } from '../../src/util/group-by.js';
 import { rendergate } from '../cli/run-cli.js';
 import { badIngress, ingress, readReply, reviewOf } from '../e2e/shop.js';
 import type { Random } from '../fuzz/random.js';
@@ -178,11 +179,8 @@ class SoakRun {
 
 /** One example of each outcome, so that many timeouts cannot hide one false verdict. */
 function describeOutcomes(reviews: readonly WrongReview[]): string {
-  const outcomes = new Set(reviews.map(({ outcome }) => outcome));
-  const lines = [...outcomes].map((outcome) => {
-    const messages = reviews.filter((review) => review.outcome === outcome).map(({ message }) => message);
-    return `  ${messages.length} got ${outcome}, such as ${messages[0]}`;
-  });
+  const groups = groupBy(reviews, ({ outcome }) => outcome);
+  const lines = [...groups].map(([outcome, group]) => `  ${group.length} got ${outcome}, such as ${group[0]?.message}`);
   return lines.join('\n');
 }
 
