@@ -43,6 +43,10 @@ export const DEFAULT_SUITES: Suites = {
     ],
     run: async () => (await import('../size-rows.js')).growthRows(),
   },
+  rules: {
+    rows: ['rules-review-3000-to-100'],
+    run: async () => (await import('../rule-rows.js')).ruleRows(),
+  },
   stores: {
     rows: ['pin-on-demand-30000-to-300'],
     run: async () => (await import('../store-rows.js')).storeRows(),

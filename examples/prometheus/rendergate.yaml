@@ -6,6 +6,7 @@ spec:
     alertrules: { apiVersion: example.com/v1, kind: AlertRule, resource: alertrules, review: true }
   check:
     command: [promtool, check, rules, "{dir}/rules.yml"]
+    scope: independent
   components:
     rule:
       source: alertrules

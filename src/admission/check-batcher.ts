@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Checker, CheckOutcome, CheckRequest } from '../check/checker.js';
+import { isOf } from '../check/refusal.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { refKey } from '../render/protocol/keys.js';
@@ -9,7 +10,7 @@ import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { type QueuedJob, TurnQueue } from './turn-queue.js';
 
-interface PlannedRender {
+export interface PlannedRender {
   readonly render: number;
   readonly digest: string;
   readonly plan: PlannedCheck;
@@ -165,14 +166,26 @@ export class CheckBatcher {
     const [matching, mismatched] = partition(members, ({ plan }) => plan.scope === combined.plan.scope);
     if (mismatched.length > 0) return this.#divide(matching, ...halves(mismatched));
     const outcome = await this.#run(combined, members);
-    if (outcome.kind === 'passed') for (const member of members) this.#passed(member, outcome);
+    if (outcome.kind === 'passed') await this.#passed(members, combined, outcome);
     else if (outcome.kind === 'refused') await this.#separate(members, combined, outcome.findings);
     else for (const member of members) member.finish(outcome);
   }
 
-  #passed(member: Waiting, outcome: CheckOutcome): void {
-    this.verdicts.put(this.#sharedKey(member), outcome);
-    member.finish(outcome);
+  /** A warning has the line number of the combined files, so a review that causes one is checked alone. */
+  async #passed(
+    members: readonly Waiting[],
+    { render, plan }: PlannedRender,
+    outcome: CheckOutcome & { kind: 'passed' },
+  ): Promise<void> {
+    const reported = { render, scope: plan.scope, findings: outcome.warnings };
+    const added = outcome.warnings.length === 0 ? [] : await this.host.request('traceAdded', reported);
+    const [warned, rest] = partition(members, ({ object }) => added.some((warning) => isOf(warning, object)));
+    this.#divide(...singly(warned));
+    const silent = { ...outcome, warnings: [] };
+    for (const member of rest) {
+      this.verdicts.put(this.#sharedKey(member), silent);
+      member.finish(silent);
+    }
   }
 
   /**

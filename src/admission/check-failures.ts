@@ -30,7 +30,10 @@ export function onUnavailable(outcome: CheckOutcome & { kind: 'unavailable' }, p
 
 function timeoutMessage(plan: PlannedCheck): string {
   if (!isWidened(plan)) {
-    const optIn = plan.reason === 'configured' ? ', and in a large cluster set check.scope to change' : '';
+    const optIn =
+      plan.reason === 'configured'
+        ? ', and in a large cluster set check.scope to change, or to independent for another program'
+        : '';
     return unjudgedMessage('the checker timed out', `retry; if it persists, check the rendergate log${optIn}`);
   }
   return unjudgedMessage(

@@ -30,6 +30,8 @@ export interface Judgement {
   /** Set if all faults are latent ones of other tenants: the review is repeated without these objects. */
   readonly exposed?: readonly ObjectRef[];
   readonly executed: number;
+  /** Those of the warnings that the check gave, and that another render does not give again. */
+  readonly checkerWarnings?: readonly string[];
   readonly checkerRuns: number;
   /** Absent if nothing had to be checked. */
   readonly plan?: PlannedCheck;

@@ -1,4 +1,4 @@
-import { refKey, refLabel } from '../render/protocol/keys.js';
+import { refLabel } from '../render/protocol/keys.js';
 import { newFaults } from '../render/protocol/known-faults.js';
 import type { LatentFaults, ReviewReply, TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
@@ -55,10 +55,6 @@ function allowedFaulty(
     decision: { kind: 'allowed', reason: why },
     warnings: warningLines([stillQuarantined(reviewed, own, oneLine(reason))]),
   };
-}
-
-export function ownFaults(faults: readonly TracedFault[], { change }: ReviewedChange): readonly TracedFault[] {
-  return faults.filter(({ object }) => object !== undefined && refKey(object) === refKey(change));
 }
 
 function breaksWarning(fault: TracedFault): string {

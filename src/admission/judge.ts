@@ -6,24 +6,22 @@ import { unlessAborted } from '../util/limited-signal.js';
 import { instanceLabel, isInstanceOf } from '../render/protocol/keys.js';
 import { describeNeed } from '../render/protocol/need.js';
 import { timeoutFault } from '../render/protocol/render-fault.js';
-import type { RenderHost } from '../render/host/render-host.js';
 import { ThreadLost } from '../render/host/render-thread.js';
 import type { Backlog } from './backlog.js';
 import type { BadObjects } from './bad-objects.js';
 import { AUDIT_FAILED, onUnavailable } from './check-failures.js';
+import { faultsOfReview } from './check-findings.js';
 import { ConcurrentReviews } from './concurrent-reviews.js';
 import { ALLOWED_FAULTY, type Decision, type Judgement, type Ruling, unjudged, withoutWork } from './decision.js';
-import { onFaults, onUnrenderable, ownFaults, sameFault } from './fault-verdicts.js';
+import { onFaults, onUnrenderable, sameFault } from './fault-verdicts.js';
 import type { Ledger } from './ledger.js';
 import { quarantineWarning, unjudgedMessage, warningLines } from './messages.js';
-import { inSendersWords } from './own-words.js';
 import { type CheckParts, checkRender, type Rendered } from './review-checks.js';
 import type { ReviewedChange } from './reviewed-change.js';
 import { reviewCurrent } from './backlog-review.js';
 import type { JudgeCall } from './judge-call.js';
 
 export interface JudgeOptions extends CheckParts {
-  readonly host: RenderHost;
   readonly ledger: Ledger;
   readonly backlog: Backlog;
   readonly bad: BadObjects;
@@ -114,7 +112,7 @@ export class Judge {
       ...judgement,
       warnings: outcomeOnly
         ? judgement.warnings
-        : warningLines([...render.warnings, ...related.map(quarantineWarning)]),
+        : warningLines([...render.warnings, ...related.map(quarantineWarning), ...(judgement.checkerWarnings ?? [])]),
       executed: judgement.executed + render.executed,
       phasesMs: { ...judgement.phasesMs, render: judgement.phasesMs.render + render.renderMs },
     };
@@ -212,31 +210,24 @@ export class Judge {
     const { outcome, runs, plan } = result;
     const phasesMs = { ...work.phasesMs, check: performance.now() - started };
     const checked = { ...base, checkerRuns: runs, plan, phasesMs };
-    if (outcome.kind === 'passed')
-      return this.#confirmPass(call, render, allowed(checked, runs === 0 ? 'known' : 'passed'));
+    if (outcome.kind === 'passed') {
+      const warned = { ...checked, warnings: warningLines([...warnings, ...result.warnings]) };
+      const passed = allowed({ ...warned, checkerWarnings: result.warnings }, runs === 0 ? 'known' : 'passed');
+      return this.#confirmPass(call, render, passed);
+    }
     if (outcome.kind === 'unavailable') return { ...checked, decision: onUnavailable(outcome, plan) };
-    const traced = this.options.host.request('trace', {
-      render: render.render,
-      scope: plan.scope,
-      findings: outcome.findings.filter((finding) => finding.severity === 'alert'),
-    });
-    if (!(await unlessAborted(traced, call.signal))) return { ...checked, decision: TOO_LATE };
-    const faults = inSendersWords(call.reviewed, await traced, outcome.findings);
-    // After a failed audit the accepted root fails without this change too, so only the object's own faults count.
+
+    const { host, batchers } = this.options;
     const isRootInvalid = plan.reason === 'audit-failed';
-    const counted = isRootInvalid ? ownFaults(faults, call.reviewed) : faults;
-    const asked = this.options.host.request('latentFaults', {
-      render: render.render,
-      object: call.reviewed.change,
-      faults: counted,
-    });
-    if (!(await unlessAborted(asked, call.signal))) return { ...checked, decision: TOO_LATE };
-    const judged = onFaults(call.reviewed, reply, counted, await asked);
-    if (judged.exposed !== undefined) return { ...checked, ...judged };
-    if (isRootInvalid && counted.length === 0 && judged.decision.kind === 'denied')
+    const reported = { render: render.render, scope: plan.scope, findings: outcome.findings };
+    const traced = faultsOfReview({ host, batcher: batchers.regular }, call, reported, isRootInvalid);
+    if (!(await unlessAborted(traced, call.signal))) return { ...checked, decision: TOO_LATE };
+    const { faults, latent, runs: runsAlone } = await traced;
+    const judged = { ...checked, ...onFaults(call.reviewed, reply, faults, latent), checkerRuns: runs + runsAlone };
+    if (judged.exposed !== undefined) return judged;
+    if (isRootInvalid && faults.length === 0 && judged.decision.kind === 'denied')
       return { ...checked, decision: AUDIT_FAILED };
-    const all = warningLines([...judged.warnings, ...warnings]);
-    return this.#confirmDenial(call, render, { ...checked, ...judged, warnings: all });
+    return this.#confirmDenial(call, render, { ...judged, warnings: warningLines([...judged.warnings, ...warnings]) });
   }
 
   /** The ledger's changes may never be stored. So a change that might pass without them gets a retry instead of a denial. */

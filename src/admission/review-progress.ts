@@ -5,6 +5,7 @@ interface PassedRender {
   readonly render: number;
   readonly digest: string;
   readonly outcome: CheckOutcome;
+  readonly warnings: readonly string[];
   /** The checker's identity. */
   readonly checker: string;
 }

@@ -61,6 +61,14 @@ export class CheckLines {
     return [...this.files.keys()].filter((name) => isConfiguration(name) && !this.isSensitive(name));
   }
 
+  /** The lines that have this word. */
+  withWord(word: string): readonly { readonly file: string; readonly line: number }[] {
+    const has = (text: string): boolean => text.includes(word) && text.split(/[\s'";,]+/).includes(word);
+    return [...this.files.keys()].flatMap((file) =>
+      this.linesOf(file).flatMap((text, index) => (has(text) ? [{ file, line: index + 1 }] : [])),
+    );
+  }
+
   /** Whether any file has one of these texts, in any case, and whatever quotes and backslashes stand in it. */
   spells(...texts: readonly string[]): boolean {
     const wanted = texts.map(withoutQuoting);

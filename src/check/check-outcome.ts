@@ -4,7 +4,7 @@ import type { CheckEnd, Trouble } from './check-runner.js';
 import type { CheckFile, CheckOutcome } from './checker.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { checkerTrouble } from './checker-trouble.js';
-import { parseFindings, parseOtherRefusal } from './findings.js';
+import { parseFindings, parseOtherRefusal, parseWarnings } from './findings.js';
 import { UNSAFE_NAME } from './private-directory.js';
 import { haproxyInstallCommand } from './haproxy-location.js';
 import { memoryLimitMiB } from './memory-limit.js';
@@ -28,7 +28,8 @@ export function outcomeOf(
 ): CheckOutcome {
   if (end.kind === 'crashed') return { kind: 'refused', findings: [crash(end.signal)], durationMs };
   if (end.kind !== 'exited') return { kind: 'unavailable', ...troubleOf(end, settings), durationMs };
-  if (end.code === 0) return { kind: 'passed', warnings: parseFindings(end.output, files), durationMs };
+  if (end.code === 0)
+    return { kind: 'passed', warnings: parseWarnings(end.output, files, settings.messages), durationMs };
   const message = checkerTrouble(end.output, files, memoryLimitMiB(settings, files));
   if (message !== undefined) return { kind: 'unavailable', reason: 'failed', message, durationMs };
   const findings = parseFindings(end.output, files);

@@ -28,6 +28,9 @@ const LONGEST_MESSAGE = 32 * 1024;
 /** The mark below an echoed line: the echo and the mark are of no use on one line. */
 const CARET = /^\s*\^\s*$/;
 
+/** HAProxy's last lines after a passed check, which continue no message. */
+const RESULT = /^(?:Warnings were found\.|Configuration file is valid)$/;
+
 const ESCAPE_SEQUENCE = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b\n]*(?:\u0007|\u001b\\)?|[ -~])/g;
 
 /** Control characters, line and paragraph separators, and marks that are invisible or turn the direction of writing. */
@@ -61,7 +64,7 @@ export function printableLines(output: Buffer): string[] {
 }
 
 function continueMessage(lines: string[] | undefined, line: string): void {
-  if (lines === undefined || line.trim() === '') return;
+  if (lines === undefined || line.trim() === '' || RESULT.test(line)) return;
   if (!CARET.test(line)) lines.push(line.replace(/^\s*\|/, ''));
   else if (lines.length > 1) lines.pop();
 }

@@ -3,17 +3,23 @@ import type { CheckFile } from './checker.js';
 import type { CheckMessages } from '../config/render-config.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { splitMessages, type CheckerMessage } from './checker-messages.js';
-import { filterMessage, type Showable } from './message-filter.js';
+import { filterMessage, QUOTED, type Showable } from './message-filter.js';
 import { placeMessage, type PlacedMessage } from './message-place.js';
-import { otherCheckerMessage } from './other-checker.js';
+import { otherCheckerMessage, otherCheckerWarnings } from './other-checker.js';
+import { type Audience, ownMessage } from './own-message.js';
 
-type Reword = (texts: readonly string[]) => string;
+type Reword = (audience: Audience) => string;
 
 /** Kept apart from the findings, so that no log, report or other thread can get an unfiltered message. */
 const rewordings = new WeakMap<CheckFinding, Reword>();
 
 /** Findings kept of one run: far more than a person reads or a blame needs, and a bound on the work of filtering. */
 const MOST_FINDINGS = 200;
+
+/** A warning without a place costs a search of the checked files. */
+const MOST_SEARCHES = 20;
+/** A quotation that more lines have does not say which is meant. */
+const MOST_QUOTED_LINES = 10;
 
 /** HAProxy's summary lines, which only refer to earlier messages. */
 const SUMMARY = /^(?:Error\(s\) found in configuration file|Fatal errors found in configuration)/;
@@ -54,16 +60,42 @@ export function parseOtherRefusal(
   const message = otherCheckerMessage(output, lines, place);
   if (message === undefined) return undefined;
   const { finding, reword } = toFinding('alert', message, lines, words);
-  rewordings.set(finding, reword);
-  return finding;
+  const other = { ...finding, isOfOtherChecker: true } as const;
+  rewordings.set(other, reword);
+  return other;
 }
 
-/**
- * For a finding of `parseOtherRefusal`: makes its text again, for a reader who may also see the given texts. HAProxy quotes
- * only the line that it names, but other programs quote names and values from the lines around it.
- */
-export function wordedWith(finding: CheckFinding): Reword | undefined {
-  return rewordings.get(finding);
+/** What any checker warns of, although it passes the files. */
+export function parseWarnings(
+  output: Buffer,
+  files: readonly CheckFile[],
+  { place, words = [] }: CheckMessages = {},
+): CheckFinding[] {
+  const lines = new CheckLines(files);
+  const ofHaproxy = [...new Set(splitMessages(output).map(({ text }) => text))].slice(0, MOST_FINDINGS);
+  const isOfOtherChecker = ofHaproxy.length === 0;
+  const messages = isOfOtherChecker
+    ? otherCheckerWarnings(output, lines, place)
+    : ofHaproxy.map((text) => placeMessage(text, lines));
+  const unplaced = messages.filter((message) => message.place === undefined).slice(0, MOST_SEARCHES);
+  return messages
+    .flatMap((message) => (unplaced.includes(message) ? placeByQuotation(message, lines) : [message]))
+    .map((message) => toFinding('warning', message, lines, words).finding)
+    .map((finding) => (isOfOtherChecker ? { ...finding, isOfOtherChecker } : finding));
+}
+
+/** A message that names no place, such as one about a duplicate name, is about the lines that have its longest quotation. */
+function placeByQuotation(message: PlacedMessage, lines: CheckLines): readonly PlacedMessage[] {
+  const quotations = [...message.text.matchAll(QUOTED)].map(([quoted]) => quoted.slice(1, -1));
+  const [longest = ''] = quotations.sort((one, other) => other.length - one.length);
+  const places = longest === '' ? [] : lines.withWord(longest);
+  if (places.length === 0 || places.length > MOST_QUOTED_LINES) return [message];
+  return places.map((place) => ({ ...message, place }));
+}
+
+/** Makes the text of a finding of `parseOtherRefusal` again, for one reader. */
+export function wordedFor(finding: CheckFinding, audience: Audience): string {
+  return rewordings.get(finding)?.(audience) ?? finding.text;
 }
 
 /** One summary is enough where nothing else was said. */
@@ -85,15 +117,14 @@ function toFinding(
     sensitive: named.some((name) => name !== undefined && lines.isSensitive(name)),
     foreign: placed.foreign || namesForeignFile(placed.text, lines),
   };
-  const reword = rewording(placed.text, { ...showable, lines: shown });
-  return { finding: { severity, ...(placed.place ?? {}), mentions, text: reword([]) }, reword };
+  const text = filterMessage(placed.text, { ...showable, lines: shown });
+  const reword = rewording(placed.text, { ...showable, lines: words });
+  return { finding: { severity, ...(placed.place ?? {}), mentions, text }, reword };
 }
 
 /** A function of its own, so that the result does not keep the checked files alive. */
 function rewording(text: string, showable: Showable): Reword {
-  // Beside a sensitive file, a word that appears would confirm a guess.
-  return (texts) =>
-    filterMessage(text, { ...showable, lines: [...showable.lines, ...(showable.sensitive ? [] : texts)] });
+  return (audience) => ownMessage(text, showable, audience);
 }
 
 function shownLines(placed: PlacedMessage, lines: CheckLines): readonly string[] {

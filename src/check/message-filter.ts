@@ -12,7 +12,7 @@ export interface Showable {
   readonly foreign: boolean;
 }
 
-const WITHHELD = '…';
+export const WITHHELD = '…';
 
 /** One screen line and a half: more is cut, since a warning shows 120 and a deny has several findings. */
 const LONGEST_TEXT = 300;
@@ -22,13 +22,16 @@ const LONGEST_INPUT = 4_096;
 const LONGEST_LINE = 16_384;
 
 /** `'...'` or `"..."` as a word of its own, so that the apostrophe of `can't` opens nothing. */
-const QUOTED = /(?<![A-Za-z0-9])(?:'([^']*)'|"([^"]*)")(?![A-Za-z0-9])/g;
+export const QUOTED = /(?<![A-Za-z0-9])(?:'([^']*)'|"([^"]*)")(?![A-Za-z0-9])/g;
 
 /** `'bind :443' in section 'frontend' : 'crt-list' : ` with everything quoted gone: says nothing any more. */
 const WITHHELD_CONTEXT = /^(?:'…'(?: in section '…')? ?: ?)+/;
 
 /** `-----BEGIN PRIVATE KEY-----` and every other run of dashes with what stands between two of them. */
-const PEM_MARK = /-{3,}(?:[^-]*-{3,})?/g;
+export const PEM_MARK = /-{3,}(?:[^-]*-{3,})?/g;
+
+/** What a parser says that it expects. */
+const DELIMITER = /^[;,:(){}[\]]$/;
 
 const LEADING_MARKS = /^[('"`<[{,;:.!?-]*/;
 const TRAILING_MARKS = /(?<![)'"`>\]},;:.!?-])[)'"`>\]},;:.!?-]*$/;
@@ -98,7 +101,7 @@ class Judge {
 
   private mayQuote(inner: string): boolean {
     if (this.showable.sensitive) return false;
-    if (this.inLines(inner)) return true;
+    if (this.inLines(inner) || DELIMITER.test(inner)) return true;
     return !this.showable.foreign && inner.split(/\s+/).every((word) => this.mayShow(word));
   }
 
@@ -163,7 +166,7 @@ function isWordCharacter(character: string): boolean {
   return /^[\p{L}\p{N}_]$/u.test(character);
 }
 
-function tidy(text: string): string {
+export function tidy(text: string): string {
   const line = text
     .replace(/\s+/g, ' ')
     .replace(/…(?:[\s…]*…)+/g, WITHHELD)

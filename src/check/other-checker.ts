@@ -6,6 +6,19 @@ import { type Place, type PlacedMessage, placeOf } from './message-place.js';
 /** `nginx: [emerg] `, `2026/01/02 03:04:05 [emerg] 7#7: ` or promtool's `  FAILED:` */
 const ERROR_HEAD = /^[^[\]"']{0,40}\[(?:emerg|alert|crit|error)\] (?:\d+#\d+: )?|^\s*FAILED:/;
 
+/** `nginx: [warn] ` or `Warning: ` */
+const WARNING_HEAD = /^[^[\]"']{0,40}\[warn(?:ing)?\] (?:\d+#\d+: )?|\bwarning: /i;
+
+/** A log line below the level of an error: in JSON, in logfmt, or with its level after the time. */
+const LOW_LEVEL = '(?:trace|debug|info|notice|warn|warning)';
+const LOG_LINE = new RegExp(
+  String.raw`^\{.{0,80}"level": ?"${LOW_LEVEL}"|^(?:\w+=\S+ ){0,3}level=${LOW_LEVEL} |^[\d/:.,TZ+ -]{0,40}\[?${LOW_LEVEL}[\] ]`,
+  'i',
+);
+
+/** Each place costs a search of the checked files. */
+const MOST_WARNINGS = 50;
+
 /** It only refers to the lines before it. */
 const SUMMARY = /^nginx: configuration file .* test failed$/;
 
@@ -35,12 +48,23 @@ const COMMON_PLACES = [
  */
 export function otherCheckerMessage(output: Buffer, lines: CheckLines, ownPlace?: string): PlacedMessage | undefined {
   const text = oneLine(errorLines(printableLines(output)));
-  if (text === '') return undefined;
+  return text === '' ? undefined : placed(text, lines, ownPlace);
+}
+
+/** The lines that say that they are warnings. */
+export function otherCheckerWarnings(output: Buffer, lines: CheckLines, ownPlace?: string): PlacedMessage[] {
+  const printed = printableLines(output).filter((line) => WARNING_HEAD.test(line));
+  return printed
+    .slice(0, MOST_WARNINGS)
+    .map((line) => placed(oneLine([line.replace(WARNING_HEAD, '')]), lines, ownPlace));
+}
+
+function placed(text: string, lines: CheckLines, ownPlace: string | undefined): PlacedMessage {
   const [found, ...later] = ownPlace === undefined ? commonPlaces(text) : placesIn(text, [new RegExp(ownPlace, 'g')]);
   const place = found && believedPlace(found, lines);
   if (found === undefined || place === undefined) {
     // Nothing says which file the message quotes.
-    const foreign = lines.hasSensitive() || (found !== undefined && fileOf(found, lines) === undefined);
+    const foreign = lines.hasSensitive() || (found !== undefined && namesOtherFile(found, lines));
     return { place: undefined, loadedAt: undefined, text, foreign };
   }
   const next = later.find((match) => fileOf(match, lines) !== undefined);
@@ -59,8 +83,10 @@ function placesIn(text: string, forms: readonly RegExp[]): RegExpExecArray[] {
   return matches.sort(([a], [b]) => (a?.index ?? 0) - (b?.index ?? 0))[0] ?? [];
 }
 
-/** If the program states severities, the warnings before its first error are left out. */
-function errorLines(printed: readonly string[]): readonly string[] {
+/** If the program states severities, its log and the warnings before its first error are left out. */
+function errorLines(all: readonly string[]): readonly string[] {
+  const withoutLog = all.filter((line) => line.trim() !== '' && !LOG_LINE.test(line));
+  const printed = withoutLog.length > 0 ? withoutLog : all;
   const firstError = printed.findIndex((line) => ERROR_HEAD.test(line));
   return printed
     .slice(Math.max(firstError, 0))
@@ -73,6 +99,11 @@ function believedPlace(match: RegExpExecArray, lines: CheckLines): Place | undef
   const place = placeOf(fileOf(match, lines), match.groups?.['line'], lines);
   if (place === undefined) return undefined;
   return lines.spells(`${place.file}:${place.line}`, match[0].trim()) ? undefined : place;
+}
+
+/** A name such as that of promtool's `template: __alert_Slow:1:` is no file. */
+function namesOtherFile(match: RegExpExecArray, lines: CheckLines): boolean {
+  return fileOf(match, lines) === undefined && !match.input.slice(0, match.index).endsWith('template: ');
 }
 
 function fileOf({ groups }: RegExpExecArray, lines: CheckLines): string | undefined {

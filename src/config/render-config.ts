@@ -187,8 +187,11 @@ export interface CheckSettings {
    * Default: `haproxy -c -C {dir} -f haproxy.cfg`.
    */
   readonly command: readonly string[];
-  /** `change` lets HAProxy check only what a change can affect, unless `command` is custom. Default: `full`. */
-  readonly scope?: 'full' | 'change';
+  /**
+   * `change` lets HAProxy check only what a change can affect, unless `command` is custom. `independent` gives any
+   * program only the objects whose text has changed. Default: `full`.
+   */
+  readonly scope?: 'full' | 'change' | 'independent';
   /** Wall-clock limit of one run, milliseconds. */
   readonly timeoutMs: number;
   /** Memory limit of one run (`haproxy -m`), MiB. */

@@ -1,44 +1,62 @@
-import type { CheckScope } from '../render/protocol/check-scope.js';
+import { isOf, type Refusal } from '../check/refusal.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
-import type { RenderHost } from '../render/host/render-host.js';
 import type { TracedFault } from '../render/protocol/messages.js';
-import { refKey } from '../render/protocol/keys.js';
-import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
+import { refKey, refLabel } from '../render/protocol/keys.js';
+import { type BlamedObject, type ObjectRef, refOf } from '../render/protocol/objects.js';
 import { FOUND_BY_AUDIT } from '../render/protocol/render-fault.js';
 
+/** An object that wrote refused lines. Its later faults may only follow from the first. */
+interface Writer {
+  readonly object: ObjectRef;
+  readonly faults: [TracedFault, ...TracedFault[]];
+}
+
 /**
- * The objects that wrote the lines which the checker refused (docs/internals/architecture.md#reconcile).
- * With the checker's `version`, they get a verdict, and only a check releases them.
+ * The objects whose refused lines are shown to be their own fault (docs/internals/architecture.md#when-a-check-fails).
+ * Their evidence holds for this version of the checker.
  */
-export async function blameByLine(
-  host: RenderHost,
-  render: number,
-  findings: readonly CheckFinding[],
-  scope: CheckScope = 'full',
-  version?: string,
-): Promise<readonly BlamedObject[]> {
-  const traced = await host.request('trace', {
-    render,
-    scope,
-    findings: findings.filter((finding) => finding.severity === 'alert'),
-  });
-  const blamed = new Map<string, BlamedObject>();
-  for (const fault of withoutRepeatedSystemFault(traced)) {
-    if (fault.object === undefined) continue;
-    const { alias, namespace, name } = fault.object;
-    const key = refKey(fault.object);
-    const earlier = blamed.get(key);
-    const evidence = [...(earlier?.verdict?.evidence ?? []), ...(fault.evidence === undefined ? [] : [fault.evidence])];
-    blamed.set(key, {
-      alias,
-      namespace,
-      name,
-      faults: [...(earlier?.faults ?? []), fault.id],
-      reason: earlier?.reason ?? describe(fault),
-      verdict: version === undefined ? undefined : { evidence, checker: version },
-    });
+export async function blameProven(refusal: Refusal, checker: string): Promise<readonly BlamedObject[]> {
+  const blamed: BlamedObject[] = [];
+  for (const { object, faults } of await provenWriters(refusal)) {
+    const evidence = faults.flatMap((fault) => fault.evidence ?? []);
+    blamed.push({ ...blameWith(object, await refusal.explain(object, faults)), verdict: { evidence, checker } });
   }
-  return [...blamed.values()];
+  return blamed;
+}
+
+/** Checks suspects alone only if no blame is proven without a check. */
+async function provenWriters(refusal: Refusal): Promise<readonly Writer[]> {
+  const writers = writersOf(refusal.faults);
+  const proven = writers.filter(({ faults }) => faults[0].blame === 'proven');
+  if (proven.length > 0) return proven;
+  for (const suspect of writers.filter(({ faults }) => faults[0].blame === 'suspected')) {
+    if (!(await refusal.recursAlone(suspect.object, suspect.faults[0]))) break;
+    proven.push(suspect);
+  }
+  return proven;
+}
+
+/** The objects that wrote the refused lines, whether or not they are the cause. */
+export function blameNamed({ faults: all }: Pick<Refusal, 'faults'>): readonly BlamedObject[] {
+  return writersOf(all).map(({ object, faults }) => blameWith(object, faults));
+}
+
+/** The verdict has no evidence, so it is tried again when any text changes. */
+export function blameWith(object: ObjectRef, faults: readonly TracedFault[]): BlamedObject {
+  const shown = faults.find((fault) => isOf(fault, object)) ?? faults[0];
+  const ids = faults.map(({ id }) => id);
+  return { ...refOf(object), faults: ids, reason: describe(object, shown), verdict: { evidence: [] } };
+}
+
+function writersOf(faults: readonly TracedFault[]): readonly Writer[] {
+  const writers = new Map<string, Writer>();
+  for (const fault of withoutRepeatedSystemFault(faults)) {
+    if (fault.object === undefined) continue;
+    const known = writers.get(refKey(fault.object));
+    if (known === undefined) writers.set(refKey(fault.object), { object: fault.object, faults: [fault] });
+    else known.faults.push(fault);
+  }
+  return [...writers.values()];
 }
 
 /**
@@ -68,7 +86,11 @@ export function deferred(refs: readonly ObjectRef[]): BlamedObject[] {
   return refs.map((ref) => ({ ...ref, faults: [], reason, verdict: { evidence: [] }, isDeferred: true }));
 }
 
-function describe(fault: TracedFault): string {
+function describe(object: ObjectRef, fault: TracedFault | undefined): string {
+  if (fault === undefined || !isOf(fault, object)) {
+    const refused = fault?.object === undefined ? 'the configuration' : refLabel(fault.object);
+    return `the checker refuses ${refused} with it: ${fault?.text ?? ''}`;
+  }
   const field = fault.field === undefined ? '' : `${fault.field}: `;
   return `${field}the checker refuses it: ${fault.text === '' ? '(its text is withheld)' : fault.text}`;
 }

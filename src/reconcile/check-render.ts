@@ -1,7 +1,9 @@
 import type { Checker, CheckFile, CheckLane, CheckOutcome } from '../check/checker.js';
+import { type CheckIsolated, Refusal } from '../check/refusal.js';
 import type { PlannedCheck } from '../check/scope-policy.js';
 import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
 import type { RenderHost } from '../render/host/render-host.js';
+import type { Reported } from '../render/protocol/finding.js';
 
 export interface CheckOptions {
   readonly host: RenderHost;
@@ -29,4 +31,16 @@ export async function checkRender(
   const outcome = verdicts.get(key) ?? (await checker.check({ ...request, files }));
   verdicts.put(key, outcome);
   return { plan, outcome, files };
+}
+
+export function traceRefusal(
+  options: CheckOptions,
+  reported: Reported,
+  { lane, signal }: { readonly lane: CheckLane; readonly signal: AbortSignal },
+): Promise<Refusal> {
+  const check: CheckIsolated = async (isolated) => {
+    const { outcome } = await checkRender(options, isolated, { plan: isolated.plan, lane, signal });
+    return outcome;
+  };
+  return Refusal.of(options.host, check, reported);
 }

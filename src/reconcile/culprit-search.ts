@@ -14,7 +14,8 @@ export interface Culprit {
 export interface SearchOptions {
   /** Of two that fail only together, the later one is blamed. The check fails with all of them. */
   readonly suspects: readonly ObjectRef[];
-  readonly checkWithout: (objects: readonly ObjectRef[]) => Promise<Refusal>;
+  /** If the check fails, `accused` is a culprit, unless a later check clears it. */
+  readonly checkWithout: (objects: readonly ObjectRef[], accused?: ObjectRef) => Promise<Refusal>;
   /** The suspects that can be left undecided, now that these are refused. */
   readonly toDefer: (refused: readonly ObjectRef[]) => Promise<readonly ObjectRef[]>;
 }
@@ -29,7 +30,7 @@ export interface SearchResult {
 const MAX_PAIRED = 5;
 
 /**
- * Finds the objects at fault when the checker names none. It starts from a configuration that passes, without any suspect,
+ * Finds the objects at fault when the checker's message proves nothing. It starts from a configuration that passes, without any suspect,
  * and adds all that keep it passing. Each culprit costs about one bisection.
  */
 export class CulpritSearch {
@@ -78,7 +79,7 @@ export class CulpritSearch {
   async #confirm(refused: readonly ObjectRef[]): Promise<readonly Culprit[]> {
     const culprits: Culprit[] = [];
     for (const object of refused.toReversed()) {
-      const findings = await this.#add([object]);
+      const findings = await this.#add([object], object);
       if (findings !== undefined) culprits.push({ object, findings });
     }
     const isFinal = culprits.length === refused.length && !(await this.#clearsPair(refused));
@@ -100,10 +101,11 @@ export class CulpritSearch {
   }
 
   /** Checks the objects beside the cleared ones, and clears them if that passes. */
-  async #add(objects: readonly ObjectRef[]): Promise<Refusal> {
+  async #add(objects: readonly ObjectRef[], accused?: ObjectRef): Promise<Refusal> {
     const { suspects, checkWithout } = this.options;
     const added = new Set(objects);
-    const refusal = await checkWithout(this.#uncleared(suspects).filter((object) => !added.has(object)));
+    const leftOut = this.#uncleared(suspects).filter((object) => !added.has(object));
+    const refusal = await checkWithout(leftOut, accused);
     if (refusal === undefined) for (const object of objects) this.#cleared.add(object);
     return refusal;
   }

@@ -11,7 +11,8 @@ import type { QuarantineReport } from './quarantine-report.js';
 import type { StepResult } from './retry-timer.js';
 import type { Role } from './role.js';
 import type { Rollout, RolloutOptions } from './rollout/rollout.js';
-import { type Rendered, settle, type Settled, type SettleOptions } from './settle.js';
+import { settle } from './settle.js';
+import type { Rendered, Settled, SettleOptions } from './settle-steps.js';
 
 export interface ReconcileReport {
   readonly kind: 'cold' | 'warm';

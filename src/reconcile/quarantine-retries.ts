@@ -7,8 +7,8 @@ import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
 import { FOUND_BY_AUDIT } from '../render/protocol/render-fault.js';
 import type { RetryReply } from '../render/protocol/retries.js';
 import { messageOf } from '../util/system-error.js';
-import { blameByLine, blameUnplaced, foundByAudit } from './blame.js';
-import { type CheckOptions, checkRender } from './check-render.js';
+import { blameProven, blameWith, foundByAudit } from './blame.js';
+import { type CheckOptions, checkRender, traceRefusal } from './check-render.js';
 import { RetryTimer } from './retry-timer.js';
 
 export interface RetryOptions extends CheckOptions {
@@ -139,7 +139,7 @@ export class QuarantineRetries {
     { render, digest, faults }: RetryReply & { kind: 'rendered' },
     version: string,
   ): Promise<readonly ObjectRef[]> {
-    const { host, policy } = this.options;
+    const { policy } = this.options;
     const keys = new Set(objects.map(refKey));
     // A scoped check has missed such a fault before.
     const needsFull = faults.includes(FOUND_BY_AUDIT);
@@ -148,11 +148,15 @@ export class QuarantineRetries {
     const { outcome } = await checkRender(this.options, { render, digest }, request);
     if (outcome.kind === 'unavailable') throw new Error(outcome.message);
     if (outcome.kind === 'passed') return this.release(objects);
-    const blamed = await blameByLine(host, render, outcome.findings, plan.scope, version);
-    let own = blamed.filter((object) => keys.has(refKey(object)));
+    const reported = { render, scope: plan.scope, findings: outcome.findings };
+    const refusal = await traceRefusal(this.options, reported, request);
+    const blamed = await blameProven(refusal, version);
+    const own = blamed.filter((object) => keys.has(refKey(object)));
     if (own.length === 0 && objects.length > 1) return [];
     if (own.length === 0 && blamed.length > 0) return this.release(objects);
-    if (own.length === 0) own = blameUnplaced(objects, outcome.findings);
+    // The accepted root passes without this one object, whichever line the checker names.
+    const [only] = objects;
+    if (own.length === 0 && only !== undefined) own.push(blameWith(only, await refusal.explain(only)));
     return this.#refuse(needsFull ? foundByAudit(own) : own);
   }
 

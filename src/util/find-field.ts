@@ -1,27 +1,54 @@
-import { childPath } from './field-path.js';
+import { childPath, fieldSteps } from './field-path.js';
 
-/** The path of the first string in the object that equals the value, or else of the first that contains it. */
-export function fieldWithValue(item: unknown, value: string): string | undefined {
+/** Clients keep a copy of the whole object in these annotations, so they contain every value. */
+const COPIES: ReadonlySet<string> = new Set([
+  'metadata.annotations["kubectl.kubernetes.io/last-applied-configuration"]',
+  'metadata.annotations["kapp.k14s.io/original"]',
+]);
+
+/** These repeat a value of another field, or contain a short one by accident. */
+const OTHER_METADATA = /^metadata\.(?!annotations)/;
+
+/** The field that equals the value, or else contains it. `hint` is the template text that wrote the value. */
+export function fieldWithValue(item: unknown, value: string, hint: string = ''): string | undefined {
   if (value === '') return undefined;
-  let containing: string | undefined;
-  const isExact = (text: string, path: string): boolean => {
-    if (text === value) return true;
-    // `metadata.uid` and the like contain short values by accident.
-    if (containing === undefined && value.length > 2 && text.includes(value)) containing = path;
-    return false;
-  };
-  for (const [path, part] of mostLikelyFirst(item)) {
-    const exact = findString(part, path, isExact);
-    if (exact !== undefined) return exact;
-  }
-  return containing;
+  const equal = fieldsWhere(item, (text) => text === value);
+  if (equal.length > 0 || value.length <= 2) return onlyField(equal, hint);
+  const containing = fieldsWhere(item, (text) => text.includes(value));
+  return onlyField(containing, hint);
 }
 
-/** Searches the fields that users set first, because the value may match other metadata by accident. */
-function mostLikelyFirst(item: unknown): readonly (readonly [path: string, part: unknown])[] {
-  if (typeof item !== 'object' || item === null) return [];
-  const { metadata, ...rest } = item as { readonly metadata?: { readonly annotations?: unknown } };
-  return [['metadata.annotations', metadata?.annotations], ...Object.entries(rest), ['metadata', metadata]];
+/**
+ * Of several fields, the one whose name has the most words of the hint. The same field of several list items counts
+ * as one. Undefined for a tie.
+ */
+export function onlyField(fields: readonly string[], hint: string): string | undefined {
+  const hinted = new Set(wordsOf(hint));
+  const scores = fields.map((field) => {
+    const name = fieldSteps(withoutIndexes(field)).at(-1) ?? '';
+    const matches = wordsOf(name).filter((word) => hinted.has(word)).length;
+    return OTHER_METADATA.test(field) ? matches - 0.5 : matches;
+  });
+  const highest = scores.reduce((one, other) => Math.max(one, other), -Infinity);
+  const best = fields.filter((_, at) => scores[at] === highest);
+  return new Set(best.map(withoutIndexes)).size === 1 ? best[0] : undefined;
+}
+
+function wordsOf(text: string): readonly string[] {
+  return (text.match(/[A-Z]?[a-z]+/g) ?? []).map((word) => word.toLowerCase());
+}
+
+function withoutIndexes(field: string): string {
+  return field.replace(/\[\d+\]/g, '');
+}
+
+export function fieldsWhere(item: unknown, matches: (text: string, path: string) => boolean): readonly string[] {
+  const fields: string[] = [];
+  findString(item, '', (text, path) => {
+    if (matches(text, path)) fields.push(path);
+    return false;
+  });
+  return fields;
 }
 
 export function findString(
@@ -29,6 +56,7 @@ export function findString(
   path: string,
   matches: (text: string, path: string) => boolean,
 ): string | undefined {
+  if (COPIES.has(path)) return undefined;
   if (typeof value === 'string' || typeof value === 'number') return matches(String(value), path) ? path : undefined;
   if (typeof value !== 'object' || value === null) return undefined;
   for (const [key, child] of Object.entries(value)) {

@@ -26,7 +26,14 @@ it.each([EMERG, 'nginx: [emerg] '])('places the error after %j, without warnings
     SUMMARY,
   ];
   const text = '"client_max_body_size" directive invalid value';
-  expect(finding(printed)).toEqual({ severity: 'alert', file: 'nginx.conf', line: 2, mentions: [], text });
+  expect(finding(printed)).toEqual({
+    severity: 'alert',
+    file: 'nginx.conf',
+    line: 2,
+    mentions: [],
+    text,
+    isOfOtherChecker: true,
+  });
 });
 
 it("places the first error of an unknown program, and withholds the words of another tenant's line", () => {

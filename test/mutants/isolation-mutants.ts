@@ -81,7 +81,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     file: `${SHIPPED}/tls/secret-files.ts`,
     find: "invalid === -1 && statuses.includes('valid')",
     replace: 'true',
-    also: [{ file: 'reconcile/settle.js', find: 'refusals < DEFER_AFTER.both', replace: 'true' }],
+    also: [{ file: 'reconcile/settle-steps.js', find: 'refusals < DEFER_AFTER.both', replace: 'true' }],
     step: 'bulk',
     properties: ['publishing'],
     seed: 1006,

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import { blameByLine } from '../../src/reconcile/blame.js';
+import { Refusal } from '../../src/check/refusal.js';
+import { blameProven } from '../../src/reconcile/blame.js';
 import type { RenderHost } from '../../src/render/host/render-host.js';
 import { component, output, renderConfig, site } from '../support/render-config.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
@@ -32,8 +33,8 @@ describe('blame by line', () => {
       text,
     });
     const findings = [at(4, 'bad'), at(5, 'worse'), at(8, 'odd', 'warning'), at(1, 'of the template'), at(6, '')];
-    const objects = await blameByLine(host, render, findings);
-    expect(objects).toEqual([
+    const objects = await blameProven(await Refusal.of(host, undefined, { render, findings }), 'version');
+    expect(objects).toMatchObject([
       {
         alias: 'sites',
         namespace: 'shop',

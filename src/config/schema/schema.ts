@@ -203,7 +203,7 @@ const place = text.superRefine((source, context) => {
 
 const check = z.strictObject({
   command: z.array(text).min(1, 'is empty; it begins with the name of a program').optional(),
-  scope: z.enum(['full', 'change']).default('full'),
+  scope: z.enum(['full', 'change', 'independent']).default('full'),
   timeout: duration('100ms', '60s').prefault('10s'),
   memory: whole(16, 65_536, 'MiB').optional(),
   concurrency: whole(1, 16, 'processes').default(2),

@@ -6,7 +6,7 @@ import type { Reloader } from '../../dataplane/reload/reload.js';
 import type { RenderHost } from '../../render/host/render-host.js';
 import { ThreadLost } from '../../render/host/render-thread.js';
 import { messageOf } from '../../util/system-error.js';
-import type { Rendered } from '../settle.js';
+import type { Rendered } from '../settle-steps.js';
 import type { Event } from './state-machine.js';
 
 export interface OutputPublisherOptions {

@@ -4,7 +4,7 @@ import { messageOf } from '../../util/system-error.js';
 import type { OutcomeSink } from '../outcome.js';
 import { RetryTimer } from '../retry-timer.js';
 import type { Role } from '../role.js';
-import type { Rendered } from '../settle.js';
+import type { Rendered } from '../settle-steps.js';
 import { ACKNOWLEDGED, type Applier, type ApplyReport, PUBLISHED } from './applier.js';
 import { OutputPublisher, type OutputPublisherOptions, type Published } from './output-publisher.js';
 import {

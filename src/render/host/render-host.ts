@@ -42,7 +42,7 @@ export interface ThreadLoss {
 }
 
 /** Requests that create or release a render are made only through `RenderHandles`. */
-type Unowned<Name> = Exclude<Name, 'reconcile' | 'review' | 'renderRetry' | 'combine' | 'release'>;
+type Unowned<Name> = Exclude<Name, 'reconcile' | 'review' | 'renderRetry' | 'combine' | 'isolate' | 'release'>;
 
 /** How long a cancelled cold render gets to reach its next instance. Longer than a shutdown waits for it. */
 const CANCEL_MS = 3_000;
@@ -247,6 +247,12 @@ export class RenderHost {
   async combine(body: ThreadApi['combine'][0], handles: RenderHandles): Promise<ThreadApi['combine'][1]> {
     const reply = await this.#request('combine', body);
     if (reply.render !== undefined) handles.add(reply.render);
+    return reply;
+  }
+
+  async isolate(body: ThreadApi['isolate'][0], handles: RenderHandles): Promise<ThreadApi['isolate'][1]> {
+    const reply = await this.#request('isolate', body);
+    handles.add(reply.render);
     return reply;
   }
 

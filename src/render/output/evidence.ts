@@ -1,10 +1,16 @@
 import { hash } from 'node:crypto';
 import type { CheckFinding } from '../protocol/finding.js';
 import type { Evidence } from '../protocol/objects.js';
+import { hasSameFrame, textChanges } from '../scope/text-changes.js';
 import { type Outputs, textsOfFiles } from './output-tree.js';
 
+/** Stored verdicts of another version are checked again. Those of version 1 trusted any line that the checker named. */
+export const EVIDENCE_VERSION = 2;
+
 /** Such a refusal depends on what other objects write, so the same text can pass later. */
-const CROSS_REFERENCE = /already|declared|defined|duplicate|exist|find|found|no such|same name/i;
+export const CROSS_REFERENCE = /already|declared|defined|duplicate|exist|find|found|no such|same name/i;
+/** HAProxy reports a taken name at its second use, and an open `.if` at the end of the file. */
+export const INTERFERENCE = /already|duplicate|same name|conflict|non-terminated/i;
 const SERVER_LINES = /^[ \t]*server[ \t].*\n?/gm;
 
 /** A fault in one line of a file, such as a crt-list, can be that of what the line refers to. */
@@ -32,6 +38,15 @@ export function isWrittenIn(evidence: Evidence, outputs: Outputs, textOf: (insta
       ? fileDigest(outputs, evidence.file)
       : textDigest(textOf(evidence.instance), evidence.withServers);
   return digest === evidence.digest;
+}
+
+/** Whether the outputs differ in more than the `server` lines of HAProxy. */
+export function mayChangeVerdicts(before: Outputs, after: Outputs): boolean {
+  for (const change of textChanges(before, after)) {
+    if (!change.output.endsWith('.cfg')) return true;
+    if (textDigest(change.before?.text ?? '', false) !== textDigest(change.after?.text ?? '', false)) return true;
+  }
+  return !hasSameFrame(before, after);
 }
 
 function fileDigest(outputs: Outputs, file: string): string {

@@ -25,15 +25,16 @@ import type { DeclarationFault } from '../effects/plan-faults.js';
 import { type PlannedInstance, plannedInstance } from '../stages/planned-instance.js';
 import type { RenderContext } from '../session/render-context.js';
 import { placedAt } from '../stages/template-fault.js';
-import { fieldWithValue, findString } from '../../util/find-field.js';
+import { fieldOfLine, quotedField, unquoted } from './blamed-field.js';
+import { secretMask } from './secret-values.js';
+import type { ObjectRef } from '../protocol/objects.js';
+import { findString } from '../../util/find-field.js';
 import { redactUsers } from '../../util/userlist-passwords.js';
 
 /** A finished render, still readable. */
 export interface TraceableRender extends PlannedRender {
   readonly outputs: Outputs;
 }
-
-const JSON_STRING = /^"(?:[^"\\\u0000-\u001f]|\\["\\/bfnrt]|\\u[\da-f]{4})*"$/;
 
 const NO_READER = { input: () => undefined };
 
@@ -94,6 +95,22 @@ export function blamedRef(
   return { alias, namespace, name, uid: uidOf(stored.find(namespace, name)) };
 }
 
+/** The fault of an object that has caused a message about none of its own lines. */
+export function faultOfObject(
+  context: RenderContext,
+  render: ReadableRender,
+  ref: ObjectRef,
+  text: string,
+): TracedFault {
+  const { alias, namespace, name } = ref;
+  return {
+    ...unplaced({ severity: 'alert', mentions: [], text }),
+    id: `${objectLabel(alias, namespace, name)} ${normalized(text)}`,
+    object: blamedRef(context.plan, render, { component: '', source: alias, namespace, name }),
+    field: quotedField(render.snapshot(alias).find(namespace, name), text),
+  };
+}
+
 function unplaced(finding: CheckFinding): TracedFault {
   return {
     id: normalized(finding.text),
@@ -111,7 +128,7 @@ function unplaced(finding: CheckFinding): TracedFault {
 function ofFile(
   context: RenderContext,
   render: TraceableRender,
-  finding: CheckFinding,
+  reported: CheckFinding,
   owner: string,
   file: string,
 ): TracedFault {
@@ -121,8 +138,9 @@ function ofFile(
   const source = fileSource(context.plan, render, instance.spec.group, file);
   const object = blamedRef(context.plan, render, source ? { ...ref, ...source, source: source.alias } : ref);
   const label = objectLabel(object.alias, object.namespace, object.name);
+  const { given, mask } = unlessSuspended(() => publishedAs(context, render, instance, file)) ?? {};
+  const finding = { ...reported, text: mask?.(reported.text) ?? reported.text };
   const id = `${label} ${file} ${normalized(finding.text)}`;
-  const given = unlessSuspended(() => publishedAs(context, render, instance, file));
   const at = finding.file === file && finding.line !== undefined ? finding.line - 1 : -1;
   const line = piecesOfLine(given?.pieces ?? [], at);
   if (line.length > 0)
@@ -136,12 +154,15 @@ function publishedAs(
   render: TraceableRender,
   instance: PlannedInstance,
   file: string,
-): GivenText | undefined {
+): { readonly given: GivenText | undefined; readonly mask: ((text: string) => string) | undefined } | undefined {
   if (isProjection(instance.spec)) return undefined;
-  const { trace, result } = tracedInstance(context, render, instance);
+  const { trace, result, reads } = tracedInstance(context, render, instance);
   const directories = context.plan.directories.get(instance.spec.group);
   const published = result.publications.find(({ cell, key }) => `${directories?.get(cell)?.name}${key}` === file);
-  return published && trace.given('publish', published.call);
+  // A message about a sensitive file has none of its words, so a mask could only confirm the checker's own.
+  const isSensitive = directories?.get(published?.cell ?? '')?.sensitive === true;
+  const mask = isSensitive ? undefined : secretMask(context.plan.config, render, reads);
+  return { given: published && trace.given('publish', published.call), mask };
 }
 
 /** Runs the instance again, and records the origin of each piece of text. */
@@ -149,10 +170,11 @@ export function tracedInstance(
   context: RenderContext,
   render: ReadableRender,
   instance: PlannedInstance,
-): { readonly trace: TextTrace; readonly result: InstanceResult; readonly item: unknown } {
-  const { io, call } = instanceCall(render, NO_READER, context.plan, instance);
+): { readonly trace: TextTrace; readonly result: InstanceResult; readonly item: unknown; readonly reads: string[] } {
+  const reads: string[] = [];
+  const { io, call } = instanceCall(render, { input: (key) => void reads.push(key) }, context.plan, instance);
   const trace = context.host.trace(instance.spec.template, instance.spec.kind, call, io);
-  return { trace, result: io.result(''), item: call.item };
+  return { trace, result: io.result(''), item: call.item, reads };
 }
 
 function ofInstance(
@@ -164,16 +186,17 @@ function ofInstance(
   const id = parseInstanceKey(owner.owner);
   const object = blamedRef(context.plan, render, id);
   const instance = plannedInstance(context.plan, id, owner.owner);
-  const { trace, result, item } = tracedInstance(context, render, instance);
+  const { trace, result, item, reads } = tracedInstance(context, render, instance);
   const isWrittenNow = (text: string): boolean => isWritten(text, render.backendPlan.isInForce);
   const line =
     owner.key === owner.owner
       ? piecesOfLine(trace.pieces, owner.line, isWrittenNow)
       : piecesOfGiven(givenTo(trace, result, owner.key), owner.line, isWrittenNow);
-  const field = fieldOf(item, line, owner.text, finding.text);
+  const field = fieldOfLine(item, line, finding);
+  const mask = secretMask(context.plan.config, render, reads);
   const rendered =
-    render.outputs.get(finding.file ?? '')?.spec.sensitive === false ? redactUsers(owner.text).trim() : undefined;
-  const fault = placed(finding, instance.spec.template, line, {
+    render.outputs.get(finding.file ?? '')?.spec.sensitive === false ? mask(redactUsers(owner.text)).trim() : undefined;
+  const fault = placed({ ...finding, text: mask(finding.text) }, instance.spec.template, line, {
     object,
     field,
     derivedBy: field === undefined || isOwner(instance.spec) ? undefined : deriverOf(render, object, field),
@@ -342,28 +365,4 @@ export function ownPiecesOfLine(
 export function isMountAlone(parts: readonly TracePiece[]): boolean {
   const text = textOf(parts);
   return splitAtMarks(text).length > 1 && splitAtMarks(text).every((part, at) => at % 2 === 1 || part.trim() === '');
-}
-
-/** The field whose value is in the line. Annotations come first, and among expressions those that the checker names. */
-function fieldOf(item: unknown, line: readonly TracePiece[], text: string, message: string): string | undefined {
-  const values = line.filter((piece) => piece.code !== '').map((piece) => unquoted(piece.text));
-  const ordered = [
-    ...values.filter((value) => message.includes(value)),
-    ...values.filter((value) => !message.includes(value)).reverse(),
-  ];
-  const fields = ordered.map((value) => fieldWithValue(item, value)).filter((field) => field !== undefined);
-  const annotation = fields.find((field) => field.startsWith('metadata.annotations'));
-  return annotation ?? annotationIn(item, text) ?? fields[0];
-}
-
-function annotationIn(item: unknown, text: string): string | undefined {
-  const metadata = (item as { readonly metadata?: { readonly annotations?: unknown } } | undefined)?.metadata;
-  return findString(metadata?.annotations, 'metadata.annotations', (value) => value.length > 1 && text.includes(value));
-}
-
-function unquoted(word: string): string {
-  if (JSON_STRING.test(word)) return JSON.parse(word) as string;
-  return word.length > 1 && word.startsWith("'") && word.endsWith("'")
-    ? word.slice(1, -1).replaceAll(String.raw`'\''`, "'")
-    : word;
 }

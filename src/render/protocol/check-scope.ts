@@ -9,6 +9,7 @@ export type CheckScope = 'change' | 'text' | 'full';
 /** Why a check has its scope. The set is fixed, so it can be a metric label. */
 export type ScopeReason =
   | 'independent'
+  | 'alone'
   | 'configured'
   | 'custom-command'
   | 'no-accepted-root'

@@ -3,7 +3,7 @@ import type { Compatibility } from '../../template/event-options.js';
 import type { EventSchedule } from '../../template/event-schedule.js';
 import type { AuditApi } from './audit.js';
 import type { CheckPlan, CheckScope } from './check-scope.js';
-import type { CheckFinding } from './finding.js';
+import type { FindingApi } from './finding.js';
 import type { Explanation } from './explanation.js';
 import type { RenderFault } from './render-fault.js';
 import type { Answer, ContentVerdicts, Need } from './need.js';
@@ -197,7 +197,8 @@ export interface ThreadStatus {
 }
 
 /** The body and the reply of each request. */
-export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportApi, RetryApi, TrafficApi, ValidationApi {
+export interface ThreadApi
+  extends AuditApi, FindingApi, InspectionApi, ProfileApi, ReportApi, RetryApi, TrafficApi, ValidationApi {
   /** Stores changes. `replace` first empties the named aliases. With `relist`, the changes are the complete list. */
   store: [
     {
@@ -282,11 +283,6 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
   checkPlan: [{ readonly render: number; readonly passed?: number | undefined }, CheckPlan];
   /** The files to check. `scope` is that of the render's plan, or `full`. */
   checkFiles: [{ readonly render: number; readonly scope: CheckScope }, readonly FlatFile[]];
-  /** `scope` is that of the files which the findings are about. Default: `full`. */
-  trace: [
-    { readonly render: number; readonly findings: readonly CheckFinding[]; readonly scope?: CheckScope | undefined },
-    readonly TracedFault[],
-  ];
   /** The statuses and Events to report if this render is accepted. */
   effects: [{ readonly render: number }, EffectNews];
   /** Makes a checked render the accepted root. Null if its inputs have changed and another render is needed. */
@@ -312,8 +308,10 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ReportAp
   ];
   /** The suspects whose check can be left to a retry, after refusals in these namespaces. */
   deferrable: [{ readonly refusedIn: readonly string[] }, readonly ObjectRef[]];
-  /** Sorts suspects so that each follows those that it reads. */
-  orderSuspects: [{ readonly objects: readonly ObjectRef[] }, readonly ObjectRef[]];
+  /** The objects out of quarantine whose text in this render differs from the last output that passed. */
+  changedWriters: [{ readonly render: number }, readonly ObjectRef[]];
+  /** Sorts suspects so that each follows those that it reads, and the older ones of its kind. `onlyStored` drops deletions. */
+  orderSuspects: [{ readonly objects: readonly ObjectRef[]; readonly onlyStored: boolean }, readonly ObjectRef[]];
   /** Loads the quarantine of an earlier process or thread. */
   restore: [StoredQuarantine, null];
   /** Adds an admitted change to the ledger. Later reviews see it until `forget`. */

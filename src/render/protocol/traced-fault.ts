@@ -6,6 +6,14 @@ export interface BlamedRef extends ObjectRef {
   readonly uid?: string | undefined;
 }
 
+/**
+ * What a refused line shows about the object that wrote it.
+ * - `proven`: no other object's text can be the cause.
+ * - `suspected`: the line is new, but so is other text that the checker read before it.
+ * - `unchanged`: the line has passed before, so the cause is probably another object's change.
+ */
+export type Blame = 'proven' | 'suspected' | 'unchanged';
+
 /** A checker message or a template fault, traced to an object, a field and a template line. */
 export interface TracedFault extends FaultDetails {
   /** Identifies the fault independently of its line in the output. */
@@ -14,6 +22,7 @@ export interface TracedFault extends FaultDetails {
   /** Key of the instance that failed, or that wrote the line or file. */
   readonly instance?: string | undefined;
   readonly evidence?: Evidence | undefined;
+  readonly blame?: Blame;
   readonly field: string | undefined;
   /** The component that derived the field, whose stored value differs. */
   readonly derivedBy?: string;

@@ -6,6 +6,7 @@ import { type RenderFault, timeoutFault } from '../protocol/render-fault.js';
 import type { FreshContents } from '../worker/fresh-contents.js';
 import { instanceKey, isClockKey, objectOfInstance, parseInstanceKey, refKey } from '../protocol/keys.js';
 import { inputsOfChanges } from '../worker/changed-inputs.js';
+import { EVIDENCE_VERSION } from '../output/evidence.js';
 import type { Outputs } from '../output/output-tree.js';
 import { committedReads, instancesOfObject } from '../worker/object-instances.js';
 import type { RenderPlan } from '../session/plan.js';
@@ -70,7 +71,7 @@ export class QuarantineManager {
 
   /** The same text can get another verdict under another configuration, for example with a lower security level. */
   get verdictContext(): string {
-    this.#configDigest ??= hash('sha256', JSON.stringify(this.plan.config));
+    this.#configDigest ??= hash('sha256', JSON.stringify([EVIDENCE_VERSION, this.plan.config]));
     return hash('sha256', this.#configDigest + JSON.stringify(this.context.host.extraContext));
   }
 
@@ -178,16 +179,6 @@ export class QuarantineManager {
     for (const change of changes) this.reconsider(change);
     const inputs = new Set([...inputsOfChanges(changes, this.stores, this.plan), ...contents]);
     for (const reader of this.quarantine.readersOf(inputs)) this.reconsider(reader);
-    this.#retryNeighbors(changes);
-  }
-
-  /** A change can end a conflict, or add what an object lacked. One of another kind or namespace rarely does. */
-  #retryNeighbors(changes: readonly StoreChange[]): void {
-    const placeOf = ({ alias, namespace }: ObjectRef): string => `${alias} ${namespace}`;
-    const changed = new Set(changes.filter((change) => !this.quarantine.has(change)).map(placeOf));
-    for (const entry of this.quarantine.entries()) {
-      if (changed.has(placeOf(entry)) && this.quarantine.dependsOnOthers(entry)) this.reconsider(entry);
-    }
   }
 
   put(ref: ObjectRef, faults: readonly string[], reason: string, reads: readonly string[], verdict?: Verdict): void {

@@ -9,7 +9,7 @@ import {
   refOf,
   type Verdict,
 } from '../protocol/objects.js';
-import { FOUND_BY_AUDIT, TIMEOUT_FAULT } from '../protocol/render-fault.js';
+import { TIMEOUT_FAULT } from '../protocol/render-fault.js';
 import type { RenderState } from '../session/render-state.js';
 import { type Fallback, lastAccepted, type ListFallbacks } from './fallbacks.js';
 import { RetryQueue } from './retry-queue.js';
@@ -186,19 +186,11 @@ export class Quarantine {
     this.#recent.delete(refKey(ref));
   }
 
-  /**
-   * Whether to retry the object after changes that it does not read, because its verdict may depend on what others write.
-   * One that the audit found would cost a full check each time.
-   */
-  dependsOnOthers(ref: ObjectRef): boolean {
-    const entry = this.#entries.get(refKey(ref));
-    return entry?.verdict?.evidence.length === 0 && !entry.faults.includes(FOUND_BY_AUDIT);
-  }
-
-  /** A render was accepted. An object that has left quarantine with it may be what another one lacked. */
-  accepted(): void {
-    if (this.#heldAtAcceptance.some((ref) => !this.has(ref))) {
-      for (const ref of this.#heldAtAcceptance) if (this.dependsOnOthers(ref)) this.retries.stage(ref);
+  /** A render was accepted. A verdict without evidence can depend on any object's text, so it ends when that changes. */
+  accepted(hasNewText: () => boolean): void {
+    const dependent = this.#heldAtAcceptance.filter((ref) => this.verdictOf(ref)?.evidence.length === 0);
+    if (dependent.length > 0 && hasNewText()) {
+      for (const ref of dependent) this.retries.stage(ref);
     }
     this.#heldAtAcceptance = [...this.#entries.values()].filter(({ verdict }) => verdict !== undefined).map(refOf);
     this.#recent = new Map(this.#entries);

@@ -1,7 +1,10 @@
 import { nodeByKey } from '../../graph/generation.js';
+import type { StoredObject } from '../../store/canonical.js';
 import { sameContent } from '../../store/object-store.js';
+import { groupBy } from '../../util/group-by.js';
 import { inputsOfChange, rawAlias, refKey, selectKey } from '../protocol/keys.js';
 import { type ObjectRef, refOf } from '../protocol/objects.js';
+import { textChanges } from '../scope/text-changes.js';
 import { storedIn } from '../session/render-state.js';
 import type { InstanceResult } from '../stages/instance-result.js';
 import { committedReads, instancesOfObject } from '../worker/object-instances.js';
@@ -34,8 +37,40 @@ export function deferrable(renderer: Renderer, refusedIn: readonly string[]): re
   });
 }
 
+export function changedWriters({ lastPassed, renders, quarantine }: Renderer, render: number): readonly ObjectRef[] {
+  if (lastPassed === undefined) return [];
+  const changes = [...textChanges(lastPassed.outputs, renders.of(render).outputs)];
+  const writers = new Map(changes.map(({ writer }) => [refKey(writer), writer]));
+  return [...writers.values()].filter((ref) => !quarantine.has(ref));
+}
+
+/** Of two objects that fail only together, a search blames the later one. That has to be the newer. */
+export function orderSuspects(
+  renderer: Renderer,
+  objects: readonly ObjectRef[],
+  onlyStored: boolean,
+): readonly ObjectRef[] {
+  const find = ({ alias, namespace, name }: ObjectRef): StoredObject | undefined =>
+    renderer.stores.find(alias, namespace, name);
+  const wanted = objects.filter((ref) => !onlyStored || find(ref) !== undefined);
+  const created = new Map(wanted.map((ref) => [ref, createdAt(find(ref))]));
+  const byAge = (one: ObjectRef, other: ObjectRef): number => (created.get(one) ?? 0) - (created.get(other) ?? 0);
+  const ordered = afterTheirInputs(renderer, wanted.toSorted(byAge));
+
+  // Each kind keeps its places, and fills them by age.
+  const newestFirst = groupBy(ordered.toSorted(byAge).toReversed(), ({ alias }) => alias);
+  return ordered.map((ref) => newestFirst.get(ref.alias)?.pop() ?? ref);
+}
+
+/** An object that no API server has stored is the newest. */
+function createdAt(object: StoredObject | undefined): number {
+  const metadata = object?.['metadata'] as { readonly creationTimestamp?: string } | undefined;
+  const time = Date.parse(metadata?.creationTimestamp ?? '');
+  return Number.isNaN(time) ? Number.MAX_SAFE_INTEGER : time;
+}
+
 /** A bad route writes nothing without its Gateway. If the route were cleared first, the Gateway would take the blame. */
-export function orderSuspects(renderer: Renderer, objects: readonly ObjectRef[]): readonly ObjectRef[] {
+function afterTheirInputs(renderer: Renderer, objects: readonly ObjectRef[]): readonly ObjectRef[] {
   const { newestGraph: graph, context } = renderer;
   if (graph === undefined) return objects;
   const dependents = objects.map((ref): Dependent => {

@@ -1,6 +1,6 @@
 import { TemplateFault } from '../../template/faults.js';
 import { blamedRef } from '../output/tracer.js';
-import { instanceKey, isInstanceOf } from '../protocol/keys.js';
+import { instanceKey, isInstanceOf, storedAlias } from '../protocol/keys.js';
 import type { ReviewFailure, TracedFault } from '../protocol/messages.js';
 import { RenderSuspended } from '../protocol/need.js';
 import type { ObjectRef } from '../protocol/objects.js';
@@ -9,6 +9,8 @@ import type { RenderSession } from '../session/render-session.js';
 import { faultId, RenderFailure, RenderStopped } from '../stages/template-fault.js';
 import { TimedOut } from '../worker/run-bounded.js';
 import { latentFaults } from './latent-faults.js';
+
+const QUOTATION = /"(?:[^"\\]|\\.)*"/g;
 
 /** Whether templates or objects can cause this error. Any other is a bug. */
 export function isRenderError(error: unknown): boolean {
@@ -20,7 +22,7 @@ export function reviewFailure(error: unknown, session: RenderSession, reviewed: 
   const { running: instance } = session.context.progress.read();
   const own = isInstanceOf(instance, reviewed);
   if (error instanceof RenderFailure) {
-    const faults = error.faults.map((fault) => tracedFault(session, fault));
+    const faults = error.faults.map((fault) => withoutForeignValues(tracedFault(session, fault), session, reviewed));
     return { kind: 'fault', faults, latent: latentFaults(session, reviewed, faults) };
   }
   if (error instanceof TimedOut) return { kind: 'timeout', own, instance };
@@ -31,6 +33,16 @@ export function reviewFailure(error: unknown, session: RenderSession, reviewed: 
   if (error instanceof TemplateFault || error instanceof RangeError)
     return { kind: 'heap', own, message: error.message };
   throw error;
+}
+
+/** A template's fault can quote its object. The sender of another namespace sees only the quotations that it has sent itself. */
+function withoutForeignValues(fault: TracedFault, session: RenderSession, reviewed: ObjectRef): TracedFault {
+  if (fault.object === undefined || fault.object.namespace === reviewed.namespace) return fault;
+  const stored = session.snapshot(storedAlias(session.context.plan.derivable, reviewed.alias));
+  const sent = JSON.stringify(stored.find(reviewed.namespace, reviewed.name) ?? {});
+  const mask = (text: string): string =>
+    text.replace(QUOTATION, (quotation) => (sent.includes(quotation) ? quotation : '"…"'));
+  return { ...fault, value: undefined, text: mask(fault.text), fix: fault.fix && mask(fault.fix) };
 }
 
 export function tracedFault(session: RenderSession, fault: RenderFault): TracedFault {

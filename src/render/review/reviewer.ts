@@ -35,6 +35,8 @@ interface Reviewed extends ReviewedSession, Analysis {
   readonly needsCheck: boolean;
 }
 
+/** A reason quotes its object, which another namespace may not read. */
+const HIDDEN_REASON = 'its Events have the cause';
 /** How long reviews may still see an expired ledger entry. */
 const LEDGER_LAG_MS = 250;
 /** A review may exceed its timeout by this factor, so that consecutive reviews can share one `runBounded`. */
@@ -298,6 +300,7 @@ export class Reviewer {
     const isOrdinary = body.leaveOut === undefined && body.backlog !== 'alone' && review.handle === undefined;
     // In the files of another program, any text may refer to any other.
     const isOpaque = !outputs.has(MAIN_FILE);
+    const isIndependent = this.renderer.context.plan.config.check.scope === 'independent';
     const includesBacklog = stored !== base;
     const checked = { outputs, hasRawLines: raw, includesLedger: includesLedger || includesBacklog };
     const render = this.renderer.renders.keep({ ...checked, ...readsOf(session) });
@@ -312,7 +315,7 @@ export class Reviewer {
       warnings: done.warnings,
       shareable: isOrdinary && !raw && !isOpaque && isSmall(session),
       access: accessOf(session),
-      dependsOnLedger: (isOpaque && needsCheck && includesLedger) || done.readsLedger,
+      dependsOnLedger: (isOpaque && !isIndependent && needsCheck && includesLedger) || done.readsLedger,
       ...stats(),
     };
   }
@@ -322,10 +325,11 @@ export class Reviewer {
     const { quarantine } = this.renderer;
     if (quarantine.size === 0) return [];
     const touched = new Set(quarantinedReaders(this.renderer, change).map(refKey));
-    return quarantine.entries().filter((entry) => {
+    const related = quarantine.entries().filter((entry) => {
       if (refKey(entry) === refKey(change)) return false;
       return (change.namespace !== '' && entry.namespace === change.namespace) || touched.has(refKey(entry));
     });
+    return related.map((entry) => (entry.namespace === change.namespace ? entry : { ...entry, reason: HIDDEN_REASON }));
   }
 
   combine({ renders, timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {

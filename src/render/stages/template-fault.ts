@@ -97,7 +97,7 @@ function ofTemplateFault(
 ): RenderFault {
   const tag = error.tag === undefined ? undefined : compiled?.tags[error.tag];
   const place = tag ?? error.place ?? (compiled === undefined ? undefined : placeInStack(error, compiled));
-  const field = error.field ?? (error.value === undefined ? undefined : fieldWithValue(item, error.value));
+  const field = error.field ?? (error.value === undefined ? undefined : fieldWithValue(item, error.value, tag?.code));
   const expression =
     tag !== undefined && field === undefined && tag.code !== '' ? `<%= ${oneLine(tag.code).slice(0, 80)} %>: ` : '';
   const hides = isPrivate && error.value !== undefined && field === undefined;

@@ -1,6 +1,4 @@
-import type { CheckScope } from '../protocol/check-scope.js';
 import { CheckPlanner } from '../scope/check-planner.js';
-import type { CheckFinding } from '../protocol/finding.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { nodeCount } from '../../graph/generation.js';
 import { uidOf } from '../../store/canonical.js';
@@ -14,14 +12,7 @@ import { refKey } from '../protocol/keys.js';
 import { RetainedRenders } from './retained-renders.js';
 import { type Answer, type Need, RenderSuspended } from '../protocol/need.js';
 import { flatDigest, flatFiles, type Outputs, outputsDigest, sameChecked, sameOutputs } from '../output/output-tree.js';
-import type {
-  Accepted,
-  EffectNews,
-  ReconcileReply,
-  ThreadApi,
-  ThreadStatus,
-  TracedFault,
-} from '../protocol/messages.js';
+import type { Accepted, EffectNews, ReconcileReply, ThreadApi, ThreadStatus } from '../protocol/messages.js';
 import type { ObjectChange, ObjectRef, StoredQuarantine } from '../protocol/objects.js';
 import { addEdit, type Quarantine } from '../quarantine/quarantine.js';
 import { QuarantineManager, ReconcileRender } from '../quarantine/quarantine-manager.js';
@@ -37,7 +28,7 @@ import { runBounded, TimedOut } from './run-bounded.js';
 import { isSealed } from '../session/seal.js';
 import { type Cursors, StoreSet } from './store-set.js';
 import { RenderFailure, RenderStopped } from '../stages/template-fault.js';
-import { traceFinding } from '../output/tracer.js';
+import { mayChangeVerdicts } from '../output/evidence.js';
 
 /** A committed render and the store revisions it saw. */
 interface Committed {
@@ -97,6 +88,11 @@ export class Renderer {
   get accepted(): RenderState | undefined {
     const state = this.#accepted?.state;
     return state !== undefined && this.#isReusable(state) ? state : undefined;
+  }
+
+  /** The root that a refused render is compared with. After a failed audit, that is the last one that passed in full. */
+  get lastPassed(): RenderState | undefined {
+    return this.quarantine.fallback ?? this.#accepted?.state;
   }
 
   get acceptedCursors(): Cursors | undefined {
@@ -273,10 +269,11 @@ export class Renderer {
     const contents = this.#candidates.accept(committed.state, committed.cursors);
     if (contents === undefined) return null;
     this.checks.accept(committed.state.outputs);
+    const before = this.#accepted?.state.outputs;
     this.#accepted = committed;
     this.#timeline.accept();
     this.#timeout.factor = 1;
-    this.quarantine.accepted();
+    this.quarantine.accepted(() => before !== undefined && mayChangeVerdicts(before, committed.state.outputs));
     // The newest graph and the quarantine have both seen these changes, so the journal can drop them.
     this.stores.forgetBefore(committed.cursors);
     this.context.contents.forget(committed.contents);
@@ -353,13 +350,6 @@ export class Renderer {
 
   acceptedFiles(): ReturnType<typeof flatFiles> {
     return this.#accepted === undefined ? [] : flatFiles(this.#accepted.state.outputs);
-  }
-
-  trace(id: number, findings: readonly CheckFinding[], scope: CheckScope = 'full'): readonly TracedFault[] {
-    const render = this.renders.of(id);
-    return findings.flatMap((finding) =>
-      traceFinding(this.context, render, this.checks.restore(render, scope, finding)),
-    );
   }
 
   explain(ref: ObjectRef): Explanation {

@@ -12,11 +12,12 @@ import { createProgress, profileHandlers } from './profile.js';
 import { AuditedRoots } from '../quarantine/audited-roots.js';
 import { RetryRenders } from '../quarantine/retry-renders.js';
 import type { AuditApi } from '../protocol/audit.js';
+import { findingHandlers } from './finding-handlers.js';
 import { inspectionHandlers } from './inspection-handlers.js';
 import { Renderer } from './renderer.js';
 import { reportHandlers } from './report-handlers.js';
 import { type Handlers, RequestLoop } from './request-loop.js';
-import { deferrable, orderSuspects, quarantinedReaders, suspects } from '../quarantine/suspects.js';
+import { changedWriters, deferrable, orderSuspects, quarantinedReaders, suspects } from '../quarantine/suspects.js';
 import { latentFaults } from '../review/latent-faults.js';
 import { Reviewer } from '../review/reviewer.js';
 import type { ThreadData } from '../protocol/thread-data.js';
@@ -48,7 +49,6 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     checkPlan: ({ render, passed = 0 }) =>
       renderer.checks.plan(renderer.renders.of(render), renderer.renders.find(passed)),
     checkFiles: ({ render, scope }) => renderer.checks.files(renderer.renders.of(render), scope),
-    trace: ({ render, findings, scope }) => renderer.trace(render, findings, scope),
     effects: ({ render }) => renderer.effects(render),
     publications: ({ render }) => winningPublications(renderer.renders.committed(render).state),
     accept: ({ render }) => renderer.accept(render),
@@ -59,7 +59,8 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     quarantinedReaders: ({ object }) => quarantinedReaders(renderer, object),
     suspects: () => suspects(renderer),
     deferrable: ({ refusedIn }) => deferrable(renderer, refusedIn),
-    orderSuspects: ({ objects }) => orderSuspects(renderer, objects),
+    changedWriters: ({ render }) => changedWriters(renderer, render),
+    orderSuspects: ({ objects, onlyStored }) => orderSuspects(renderer, objects, onlyStored),
     latentFaults: ({ render, object, faults }) => latentFaults(reviewer.sessionOf(render), object, faults),
     restore: (stored) => nothing(renderer.restore(stored)),
     remember: (body) => nothing(reviewer.remember(body)),
@@ -71,6 +72,7 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     abandon: ({ review }) => nothing(review === undefined ? renderer.abandon() : reviewer.abandon(review)),
     release: ({ render }) => nothing(reviewer.release(render)),
     status: () => renderer.status(),
+    ...findingHandlers(renderer),
     ...inspectionHandlers(renderer, reviewer),
     ...trafficHandlers(renderer, reviewer),
     ...reportHandlers(renderer),

@@ -2,7 +2,7 @@ import type { Judgement } from '../../admission/decision.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { singleLine } from '../../input/summary.js';
 import type { OfflineCluster } from '../../manifests/offline-cluster.js';
-import type { Rendered } from '../../reconcile/settle.js';
+import type { Rendered } from '../../reconcile/settle-steps.js';
 import type { RenderHandles } from '../../render/host/render-handles.js';
 import { objectLabel } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';

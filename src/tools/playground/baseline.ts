@@ -1,7 +1,7 @@
 import type { Checker } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { OfflineCluster } from '../../manifests/offline-cluster.js';
-import { blameByLine } from '../../reconcile/blame.js';
+import { blameNamed } from '../../reconcile/blame.js';
 import { refKey } from '../../render/protocol/keys.js';
 import { describeNeed, type HttpAnswer, type HttpNeed } from '../../render/protocol/need.js';
 import type { QuarantineEntry } from '../../render/protocol/objects.js';
@@ -71,7 +71,7 @@ export class Baseline {
     // A fault without a position, such as having no listener, is usually a consequence of the quarantine.
     const own = faults.filter(({ template }) => template !== undefined || quarantined.length === 0);
     this.diagnostics.push(...own.flatMap((fault) => faultDiagnostics(fault, this.stored.byRef)));
-    const objects = await blameByLine(host, render, findings);
+    const objects = blameNamed({ faults }).map((object) => ({ ...object, verdict: undefined }));
     if (objects.length === 0 || round === MAX_ROUNDS) return;
     await host.request('quarantine', { objects });
     return this.render(round + 1);
