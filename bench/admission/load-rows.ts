@@ -73,7 +73,7 @@ async function overloadRows(name: string, busy: Send, quiet: Send): Promise<read
   const final = ofBusy.filter((answer) => !isAdmitted(answer) && !isRetried(answer));
   return [
     ...rows,
-    atMost(`load-${name}-not-retried`, final.length, 0, 'reviews', `such as 422 or 500; ${statusesOf(ofBusy)}`),
+    atMost(`load-${name}-not-retried`, final.length, 0, 'reviews', `such as 400 or 500; ${statusesOf(ofBusy)}`),
     atMost(`load-${name}-quiet-failed`, failuresOf(ofQuiet), 0, 'writes', statusesOf(ofQuiet)),
   ];
 }

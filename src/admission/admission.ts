@@ -127,7 +127,7 @@ export class Admission {
   ): Promise<{ readonly status: number; readonly body: string }> {
     if (decoded.kind === 'malformed') {
       const { uid, apiVersion, message } = decoded;
-      const judgement = this.#applyMode(withoutWork(denied('malformed', message, 400)));
+      const judgement = this.#applyMode(withoutWork(denied('malformed', message)));
       this.#report({ uid }, '', call, judgement);
       return { status: uid === '' ? 400 : 200, body: answerReview(apiVersion, uid, judgement) };
     }
@@ -148,7 +148,7 @@ export class Admission {
       const warnings = scope.warning === undefined ? [] : [warningLine(scope.warning)];
       return { label, judgement: { ...withoutWork({ kind: 'allowed', reason: scope.reason }), warnings } };
     }
-    if (scope.kind === 'refused') return { label, judgement: withoutWork(denied('request', scope.message, 400)) };
+    if (scope.kind === 'refused') return { label, judgement: withoutWork(denied('request', scope.message)) };
     const { host, config, renderProblem } = this.options;
     const isDeletion = request.operation === 'DELETE';
     if (isDeletion && this.#isBehind()) return { label, judgement: BEHIND };

@@ -2,15 +2,8 @@ import { scopeFields } from '../check/scope-policy.js';
 import type { AdmissionRequest } from './decode-review.js';
 import type { ReviewRecord } from './review-record.js';
 import type { Judgement } from './decision.js';
+import { statusOf } from './rejection-status.js';
 import { wrapWarnings } from './wrap-warnings.js';
-
-/** `metav1.Status` reasons by code, as the API server writes them. */
-const REASONS: Readonly<Record<number, string>> = {
-  400: 'BadRequest',
-  422: 'Invalid',
-  503: 'ServiceUnavailable',
-  504: 'Timeout',
-};
 
 /** Builds the response. It always echoes the request's uid, apiVersion and kind. */
 export function answerReview(
@@ -27,17 +20,6 @@ export function answerReview(
     auditAnnotations: { verdict: decision.reason },
   };
   return JSON.stringify({ apiVersion, kind: 'AdmissionReview', response });
-}
-
-function statusOf(decision: Exclude<Judgement['decision'], { kind: 'allowed' }>): object {
-  const details = decision.kind === 'unjudged' ? { details: { retryAfterSeconds: decision.retryAfterSeconds } } : {};
-  return {
-    status: 'Failure',
-    code: decision.code,
-    reason: REASONS[decision.code] ?? 'Invalid',
-    message: decision.message,
-    ...details,
-  };
 }
 
 export function recordOf(

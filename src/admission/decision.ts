@@ -9,8 +9,11 @@ import type { PhaseTimes, ReviewRecord } from './review-record.js';
  */
 export type Decision =
   | { readonly kind: 'allowed'; readonly reason: string }
-  /** The change is invalid. The code is 400 to 499. */
-  | { readonly kind: 'denied'; readonly code: number; readonly reason: string; readonly message: string }
+  /**
+   * The change is invalid. Clients take 409 and 422 for an immutable field, and with `force` they delete the object
+   * (docs/reference/verdicts.md#what-clients-do).
+   */
+  | { readonly kind: 'denied'; readonly code: 400; readonly reason: string; readonly message: string }
   /** The API server turns `retryAfterSeconds` into a Retry-After header. */
   | {
       readonly kind: 'unjudged';
@@ -21,6 +24,8 @@ export type Decision =
       /** Set if the review was shed. */
       readonly busy?: Pick<ReviewRecord, 'busyUser' | 'busyNamespace'>;
     };
+
+export type Rejection = Exclude<Decision, { kind: 'allowed' }>;
 
 export interface Judgement {
   readonly decision: Decision;
@@ -59,8 +64,8 @@ export function withoutWork(decision: Decision, queueMs = 0): Judgement {
   };
 }
 
-export function denied(reason: string, message: string, code = 422): Decision {
-  return { kind: 'denied', code, reason, message };
+export function denied(reason: string, message: string): Decision {
+  return { kind: 'denied', code: 400, reason, message };
 }
 
 /** The default delay is short, because each retry can wait for its whole budget here anyway. */

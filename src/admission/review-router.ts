@@ -81,7 +81,7 @@ export class ReviewRouter {
   #withoutConfig(decoded: DecodedReview, call: ReviewHttpCall): Awaited<Answer> {
     if (decoded.kind === 'malformed') {
       const { uid, apiVersion, message } = decoded;
-      const body = answerReview(apiVersion, uid, withoutWork(denied('malformed', message, 400)));
+      const body = answerReview(apiVersion, uid, withoutWork(denied('malformed', message)));
       return { status: uid === '' ? 400 : 200, body };
     }
     const { request } = decoded;

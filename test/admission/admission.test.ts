@@ -30,14 +30,14 @@ describe('what was admitted a moment ago', () => {
     expect(second).toMatchObject({ allowed: false, code: 503, reason: 'ledger', retryAfterSeconds: 1 });
     await shop.store(site('one', { line: 'one', claim: 'host' }));
     const known = await post(shop, 'two', { line: 'two', claim: 'host' });
-    expect(known).toMatchObject({ allowed: false, code: 422 });
+    expect(known).toMatchObject({ allowed: false, code: 400 });
   });
 
   it('is no excuse for a change that fails without it', async () => {
     const shop = await rooted({}, { objects: [site('stored', { line: 'x', claim: 'host' })] });
     await post(shop, 'one', { line: 'one' });
     const reply = await post(shop, 'two', { line: 'two', claim: 'host' });
-    expect(reply).toMatchObject({ allowed: false, code: 422 });
+    expect(reply).toMatchObject({ allowed: false, code: 400 });
   });
 
   it('is nothing after a dry run', async () => {

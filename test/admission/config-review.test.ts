@@ -74,7 +74,7 @@ describe('the review of a RenderConfig', () => {
       outputs: { 'out.txt': { kind: 'text', tempalte: 'x' } },
     });
     const { allowed, status } = await review(broken, { operation: 'CREATE' });
-    expect([allowed, status?.code]).toEqual([false, 422]);
+    expect([allowed, status?.code]).toEqual([false, 400]);
     const lines = status?.message.split('\n') ?? [];
     expect(lines[0]).toBe('renderconfigs gate/main has 3 mistakes');
     expect(lines[1]).toBe('spec.outputs["out.txt"].tempalte: there is no such field; did you mean "template"?');

@@ -45,10 +45,10 @@ async function expectServing(): Promise<void> {
 describe('a change whose own instance breaks a bound', () => {
   it.each(['loop', 'regex'])('of time (%s) is denied, and then denied without a render', async (how) => {
     const first = await post(world, how, { line: 'x', [how]: true });
-    expect(first).toMatchObject({ allowed: false, code: 422, reason: 'too-slow' });
+    expect(first).toMatchObject({ allowed: false, code: 400, reason: 'too-slow' });
     expect(first.message).toContain(`sites shop/${how}: rendering it takes longer than 400 ms`);
     const again = await post(world, how, { line: 'x', [how]: true });
-    expect(again).toMatchObject({ allowed: false, code: 422, reason: 'remembered', executed: 0 });
+    expect(again).toMatchObject({ allowed: false, code: 400, reason: 'remembered', executed: 0 });
     await expectServing();
   });
 
@@ -59,7 +59,7 @@ describe('a change whose own instance breaks a bound', () => {
 
   it('of size is denied', async () => {
     const reply = await post(world, 'long', { line: 'x', long: 20_000 });
-    expect(reply).toMatchObject({ allowed: false, code: 422 });
+    expect(reply).toMatchObject({ allowed: false, code: 400 });
     expect(reply.message).toContain('render.maxInstanceBytes');
   });
 
@@ -75,7 +75,7 @@ describe('a change whose own instance breaks a bound', () => {
   it('is denied to a dying object that was not so before', async () => {
     const posting = { operation: 'UPDATE', metadata: DYING, oldSpec: { line: 'x' } } as const;
     const slow = await post(world, 'leaving', { line: 'x', loop: true }, posting);
-    expect(slow).toMatchObject({ allowed: false, code: 422, reason: 'too-slow' });
+    expect(slow).toMatchObject({ allowed: false, code: 400, reason: 'too-slow' });
   });
 
   it('is let go when it stood so before, with a warning', async () => {
@@ -89,10 +89,10 @@ describe('a change whose own instance breaks a bound', () => {
 
   it('of memory ends the thread at most: it is denied, remembered, and the next is judged by a new thread', async () => {
     const first = await post(world, 'hoard', { line: 'x', hoard: true });
-    expect(first).toMatchObject({ allowed: false, code: 422, reason: expect.stringMatching(/^too-/) });
+    expect(first).toMatchObject({ allowed: false, code: 400, reason: expect.stringMatching(/^too-/) });
     await world.runtime.coordinator.settled();
     const again = await post(world, 'hoard', { line: 'x', hoard: true });
-    expect(again).toMatchObject({ allowed: false, code: 422, reason: 'remembered', executed: 0 });
+    expect(again).toMatchObject({ allowed: false, code: 400, reason: 'remembered', executed: 0 });
     await expectServing();
   });
 
@@ -110,7 +110,7 @@ describe('a change whose own instance breaks a bound', () => {
       post(world, 'both', { line: 'z' }, { operation: 'UPDATE', dryRun: true }),
       post(world, 'both', { line: 'x' }, { operation: 'DELETE', dryRun: true }),
     ]);
-    expect(hoarding.code).toBe(422);
+    expect(hoarding.code).toBe(400);
     for (const waited of [repaired, deleted]) expect(waited.code ?? 503).toBe(503);
     await until(() => world.runtime.host.rooted);
     const again = await post(world, 'both', { line: 'z' }, { operation: 'UPDATE', dryRun: true });
@@ -126,7 +126,7 @@ describe('a change that waits behind such a one', () => {
       post(world, 'blocking', { line: 'x', loop: true }),
       post(world, 'waiting', { line: 'fine' }, { dryRun: true, timeout: '10s' }),
     ]);
-    expect(slow).toMatchObject({ code: 422, reason: 'too-slow' });
+    expect(slow).toMatchObject({ code: 400, reason: 'too-slow' });
     expect(other).toMatchObject({ allowed: true });
   });
 

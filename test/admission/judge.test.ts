@@ -50,14 +50,14 @@ describe('the verdict on a change', () => {
 
   it('is a deny that names object, field, line and template where the checker refuses it', async () => {
     const reply = await post(world, 'new', { line: 'refused word' });
-    expect(reply).toMatchObject({ allowed: false, code: 422, reason: 'refused', checkerRuns: 1 });
+    expect(reply).toMatchObject({ allowed: false, code: 400, reason: 'refused', checkerRuns: 1 });
     expect(reply.message).toContain("sites shop/new: spec.line: unknown keyword 'refused word'");
     expect(reply.message).toMatch(/template site, test\.yaml:6/);
   });
 
   it('is a deny without a run where the render fails', async () => {
     const reply = await post(world, 'new', { line: 'x', bad: true });
-    expect(reply).toMatchObject({ allowed: false, code: 422, reason: 'refused', checkerRuns: 0 });
+    expect(reply).toMatchObject({ allowed: false, code: 400, reason: 'refused', checkerRuns: 0 });
     expect(reply.message).toContain('sites shop/new: spec.bad: must not be set');
   });
 
@@ -97,7 +97,7 @@ describe('a fault that stood before the change', () => {
 
   it('does not cover another fault', async () => {
     const reply = await post(world, 'standing', { line: 'refused otherwise' }, { operation: 'UPDATE' });
-    expect(reply).toMatchObject({ allowed: false, code: 422 });
+    expect(reply).toMatchObject({ allowed: false, code: 400 });
   });
 
   it('goes with its repair or its removal', async () => {
@@ -124,7 +124,7 @@ describe('what is on its way out', () => {
     expect(reply).toMatchObject({ allowed: true, reason: 'dying' });
     expect(reply.warnings[0]).toMatch(/^shop\/dying is still not served: /);
     const brought = await post(world, 'dying', spec, { operation: 'UPDATE', metadata, oldSpec: { line: 'fine' } });
-    expect(brought).toMatchObject({ allowed: false, code: 422, reason: 'refused' });
+    expect(brought).toMatchObject({ allowed: false, code: 400, reason: 'refused' });
   });
 
   it('does not enter the ledger with its fault, so that the next review does not answer for it', async () => {

@@ -25,7 +25,7 @@ describe('a change that passes only with one admitted a moment ago', () => {
   it('is not admitted: that one may never be stored', async () => {
     world = await open();
     const bad = { line: 'refused', user: 'whole' };
-    expect(await post(world, 'part', bad, { operation: 'UPDATE' })).toMatchObject({ allowed: false, code: 422 });
+    expect(await post(world, 'part', bad, { operation: 'UPDATE' })).toMatchObject({ allowed: false, code: 400 });
     expect(await post(world, 'whole', { line: 'whole' }, { operation: 'UPDATE' })).toMatchObject({ allowed: true });
     const reply = await post(world, 'part', bad, { operation: 'UPDATE' });
     expect(reply).toMatchObject({ allowed: false, code: 503, reason: 'ledger' });
@@ -71,7 +71,7 @@ it('a change that is refused after a good one of the same object is denied for g
   await post(world, 'part', { line: 'better', user: 'whole' }, { operation: 'UPDATE' });
   const before = (world.runtime.checker as ScriptedChecker).runs;
   const reply = await post(world, 'part', { line: 'refused', user: 'whole' }, { operation: 'UPDATE' });
-  expect(reply).toMatchObject({ allowed: false, code: 422 });
+  expect(reply).toMatchObject({ allowed: false, code: 400 });
   expect((world.runtime.checker as ScriptedChecker).runs).toBe(before + 1);
 });
 

@@ -155,7 +155,7 @@ describe('a render that takes longer than the deadline and admission.renderTimeo
     const send = () => tryCreate('shared', { line: 'new', spin: true, ...rule });
     expect(await send()).toMatchObject({ reason: 'continuing' });
     await world.store(site('r0', { line: 'late' }));
-    expect(await untilJudged(send)).toMatchObject({ code: 422, reason: 'refused' });
+    expect(await untilJudged(send)).toMatchObject({ code: 400, reason: 'refused' });
     expect(world.runtime.admission.ledger.size).toBe(0);
   });
 

@@ -25,7 +25,7 @@ describe('an edit of an object with an old fault', () => {
 
   it('may not repeat the fault', async () => {
     expect(await edit('denies', ['denies', 'denies'])).toMatchObject({
-      code: 422,
+      code: 400,
       message: expect.stringContaining('spec.rules[1]: is bad'),
     });
   });

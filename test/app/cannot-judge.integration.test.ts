@@ -120,7 +120,7 @@ describe('a replica that cannot judge denies only what is under failurePolicy: F
     expect(await review('ignored')).toMatchObject({ auditAnnotations: { verdict: 'unchecked-checker-missing' } });
     expect(await review('other')).toMatchObject({ allowed: false });
     checker.verdict = byLine;
-    expect(await review('ignored', 'CREATE', '30s', 'refused')).toMatchObject({ status: { code: 422 } });
+    expect(await review('ignored', 'CREATE', '30s', 'refused')).toMatchObject({ status: { code: 400 } });
   });
 
   it('during the cold render after a journal gap, which the log and the readiness entry report', async () => {

@@ -29,26 +29,26 @@ it('admits a change that needs a delivered one', async () => {
 
 it('denies a change that breaks a delivered one', async () => {
   replica.deliver(site('other', { copies: 'full' }));
-  expect(await review('full', { value: 'refused' })).toMatchObject({ allowed: false, code: 422 });
+  expect(await review('full', { value: 'refused' })).toMatchObject({ allowed: false, code: 400 });
 });
 
 it('denies a claim that a delivered object has', async () => {
   replica.deliver(site('other', { claims: 'x' }));
   expect(await review('zeta', { claims: 'x' })).toMatchObject({
-    code: 422,
+    code: 400,
     message: expect.stringContaining('is taken'),
   });
 });
 
 it('sees that a new list lacks an object', async () => {
   world.runtime.coordinator.relist({ alias: 'sites' }, [site('empty', {})]);
-  expect(await review('new', { needs: 'full' })).toMatchObject({ allowed: false, code: 422 });
+  expect(await review('new', { needs: 'full' })).toMatchObject({ allowed: false, code: 400 });
 });
 
 it.each([{ bad: true }, { line: 'refused' }])('does not wait for the unrelated change %j', async (spec) => {
   replica.deliver(site('other', spec));
   expect(await review('new', { needs: 'full' })).toMatchObject({ allowed: true });
-  expect(await review('new', { line: `refused ${round}` })).toMatchObject({ code: 422, checkerRuns: 1 });
+  expect(await review('new', { line: `refused ${round}` })).toMatchObject({ code: 400, checkerRuns: 1 });
 });
 
 it.each([{ bad: true }, { line: 'refused' }])('waits for the quarantine of the related change %j', async (spec) => {
@@ -65,7 +65,7 @@ it('sees a quarantined object that a delivered change repairs', async () => {
   await replica.catchUp();
   replica.stall('slow');
   replica.deliver(site('empty', { value: 'repaired' }), site('unrelated', { line: 'slower' }));
-  expect(await review('zeta', { claims: 'x' })).toMatchObject({ allowed: false, code: 422 });
+  expect(await review('zeta', { claims: 'x' })).toMatchObject({ allowed: false, code: 400 });
 });
 
 it('sees a quarantined object that a cycle has released while its check waits', async () => {
@@ -74,7 +74,7 @@ it('sees a quarantined object that a cycle has released while its check waits', 
   replica.stall('slow');
   replica.deliver(site('empty', { value: 'repaired' }));
   await until(() => replica.isCheckWaiting);
-  expect(await review('empty', {})).toMatchObject({ allowed: false, code: 422 });
+  expect(await review('empty', {})).toMatchObject({ allowed: false, code: 400 });
 });
 
 it('waits for a delivered object that only the reviewed change would save from quarantine', async () => {

@@ -160,7 +160,7 @@ describe('kubectl with the webhook on a real kube-apiserver', () => {
     expect(shown).toBeLessThanOrEqual(SCREEN.lines);
     const [first = ''] = lines;
     expect(first).toMatch(
-      /^The request is invalid: error when creating "STDIN": .*"validate\.rendergate\.dev" denied the request: ingresses shop\/slow/,
+      /^Error from server \(BadRequest\): error when creating "STDIN": .*"validate\.rendergate\.dev" denied the request: ingresses shop\/slow/,
     );
     expect(first).toMatch(/metadata\.annotations\["rendergate\.dev\/timeout-server"\]: unexpected character ' '/);
     for (const part of ['line: ', 'from:   template backends, proxy/backends.eta:', 'effect: ', 'fix:    correct '])

@@ -215,7 +215,7 @@ describe('a RenderConfig of a real kube-apiserver', () => {
     await stream;
     expect(replies.length).toBeGreaterThan(3);
     for (const [at, { allowed, status }] of replies.entries())
-      expect([at, allowed, status['code']]).toEqual([at, at % 2 === 0, at % 2 === 0 ? undefined : 422]);
+      expect([at, allowed, status['code']]).toEqual([at, at % 2 === 0, at % 2 === 0 ? undefined : 400]);
     // An object that comes now is the new one's.
     plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(ingress('later', { host: 'later.example.com' })));
     await until(() => readFileSync(join(server.current, 'hosts.map'), 'utf8').includes('later.example.com'));

@@ -192,7 +192,7 @@ describe('beyond the limit', () => {
     server.answers.set('/x', 'one').set('/y', 'why').set('/z', 'last');
     await open([site('b', { list: 'x' }), site('c', { list: 'y' })], { intervalMs: 60_000 }, { urlBounds });
     const answer = await post(world, 'd', { list: 'z' });
-    expect(answer).toMatchObject({ allowed: false, code: 422 });
+    expect(answer).toMatchObject({ allowed: false, code: 400 });
     expect(answer.message).toContain(`http.fetch does not read ${server.origin}/z: 2 URLs are read already`);
     await world.store(site('d', { list: 'z' }));
     expect(await served()).toBe('one\nwhy\n');
@@ -224,7 +224,7 @@ describe('a review', () => {
     server.answers.set('/x', 'one').set('/bad', 'refused');
     await open([site('a', { line: 'plain' })], { intervalMs: 60_000 });
     expect(await post(world, 'b', { list: 'x' })).toMatchObject({ allowed: true, executed: 1 });
-    expect(await post(world, 'c', { list: 'bad' })).toMatchObject({ allowed: false, code: 422 });
+    expect(await post(world, 'c', { list: 'bad' })).toMatchObject({ allowed: false, code: 400 });
     expect(await served()).toBe('plain\n');
     await world.store(site('b', { list: 'x' }));
     expect(await served()).toBe('plain\none\n');

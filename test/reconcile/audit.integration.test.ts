@@ -121,7 +121,7 @@ describe('scoped checks', () => {
     expect(await post(world, 'c', { timeout: '4s' })).toMatchObject({ allowed: true });
     // With c in the ledger, the denial is confirmed by a second check.
     expect(await post(world, 'd', { timeout: 'bad' })).toMatchObject({
-      code: 422,
+      code: 400,
       message: expect.stringContaining('timeout server bad'),
     });
     expect(new Set(requests.mock.calls.map(([name]) => name))).toEqual(
@@ -221,7 +221,7 @@ describe('a failed audit', () => {
     expect(world.runtime.audit?.problem).toContain('fails a full check');
     expect(await post(world, 'c', { timeout: '1s' })).toMatchObject({ code: 503, reason: 'audit-failed' });
     expect(await post(world, 'c', { timeout: 'missed' })).toMatchObject({
-      code: 422,
+      code: 400,
       message: expect.not.stringContaining('shop/a'),
     });
     expect(await post(world, 'a', { timeout: '7s' }, { dryRun: true })).toMatchObject({ allowed: true });

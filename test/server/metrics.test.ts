@@ -9,7 +9,7 @@ const RECORD: ReviewRecord = {
   operation: 'CREATE',
   object: 'ingresses shop/web',
   verdict: 'denied',
-  code: 422,
+  code: 400,
   reason: 'refused',
   message: 'tenant text',
   warnings: ['tenant warning'],

@@ -151,7 +151,7 @@ class SoakRun {
     const object = isBad ? badIngress(name) : ingress(name);
     const reply = readReply(await this.server.post(reviewOf(object), '10s'));
     const code = Number(reply.status['code'] ?? 200);
-    const expected = isBad ? 422 : 200;
+    const expected = isBad ? 400 : 200;
     if (code !== expected)
       wrong.push({ outcome: `${code} instead of ${expected}`, message: `${name}: ${reply.message}` });
     else if (isBad) this.#reviews.denied++;

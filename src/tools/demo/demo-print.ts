@@ -55,7 +55,7 @@ function kubectlText(change: DemoChange, answer: DemoAnswer): string[] {
     ];
   const { reason, message, details } = answer.status ?? { reason: 'Unknown', message: '', details: undefined };
   // As kubectl 1.34 has it.
-  const said = reason === 'Invalid' ? 'The request is invalid' : `Error from server (${reason})`;
+  const said = `Error from server (${reason})`;
   const lines = `${said}: admission webhook "validate.rendergate.dev" denied the request: ${message}`.split('\n');
   const retry =
     details === undefined ? [] : [`(retryAfterSeconds: ${details.retryAfterSeconds}; kubectl retries automatically)`];

@@ -1,4 +1,6 @@
+import type { Rejection } from '../../admission/decision.js';
 import { warningLine } from '../../admission/messages.js';
+import { statusOf } from '../../admission/rejection-status.js';
 import { DEPENDENCY_WEBHOOK_NAME, WEBHOOK_NAME } from '../../cluster/webhook/webhook-configuration.js';
 import type { AdmissionSettings } from '../../config/render-config.js';
 import { groupOf } from '../../cluster/client/api-group.js';
@@ -39,10 +41,9 @@ function success({ object: { apiVersion, kind, name }, operation }: Review): str
   return `${type}/${name} ${operation === 'CREATE' ? 'created' : 'configured'}`;
 }
 
-function failure({ object, operation }: Review, { code, message }: { code: number; message: string }): string {
-  const reason = { 400: 'BadRequest', 503: 'ServiceUnavailable', 504: 'Timeout' }[code];
-  const prefix = reason === undefined ? 'The request is invalid' : `Error from server (${reason})`;
+function failure({ object, operation }: Review, rejection: Rejection): string {
+  const { reason, message } = statusOf(rejection);
   const isDependency = object.apiVersion === 'v1' && ['Service', 'Secret'].includes(object.kind);
   const webhook = isDependency ? DEPENDENCY_WEBHOOK_NAME : WEBHOOK_NAME;
-  return `${prefix}: error when ${ACTIONS[operation]} "${FILE}": admission webhook "${webhook}" denied the request: ${message}`;
+  return `Error from server (${reason}): error when ${ACTIONS[operation]} "${FILE}": admission webhook "${webhook}" denied the request: ${message}`;
 }

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { createTwoFilesPatch } from 'diff';
-import type { Judgement } from '../../admission/decision.js';
+import type { Decision, Judgement } from '../../admission/decision.js';
 import { wrapWarnings } from '../../admission/wrap-warnings.js';
 import { type ScopeFields, scopeFields } from '../../check/scope-policy.js';
 import { hasSchema } from '../../input/schemas.js';
@@ -41,7 +41,7 @@ export function toJson(object: ManifestObject, judgement: Judgement): ReviewJson
   const { apiVersion, kind, namespace, name } = object;
   return {
     verdict: decision.kind,
-    code: decision.kind === 'allowed' ? 200 : decision.code,
+    code: codeOf(decision),
     message: decision.kind === 'allowed' ? '' : decision.message,
     warnings,
     executed,
@@ -50,6 +50,12 @@ export function toJson(object: ManifestObject, judgement: Judgement): ReviewJson
     phasesMs,
     object: { apiVersion, kind, namespace, name },
   };
+}
+
+/** Scripts know a denial by 422. The webhook avoids that code only because of what Kubernetes clients do with it. */
+function codeOf(decision: Decision): number {
+  if (decision.kind === 'allowed') return 200;
+  return decision.kind === 'denied' ? 422 : decision.code;
 }
 
 /** The warnings are those of an AdmissionReview, with the same length limit. */

@@ -161,9 +161,9 @@ spec:
     await server.published();
     const hoard = ingress('hoard', { annotations: { hoard: 'yes' } });
     const first = readReply(await server.post(reviewOf(hoard), '10s'));
-    expect(first.status).toMatchObject({ code: 422 });
+    expect(first.status).toMatchObject({ code: 400 });
     const again = readReply(await server.post(reviewOf(hoard), '10s'));
-    expect(again.status).toMatchObject({ code: 422 });
+    expect(again.status).toMatchObject({ code: 400 });
     expect(readReply(await server.post(reviewOf(ingress('fine')), '10s')).allowed).toBe(true);
     expect((await server.get('/livez')).status).toBe(200);
     expect(readFileSync(join(release(), 'haproxy.cfg'), 'utf8')).toBe('stored\n');

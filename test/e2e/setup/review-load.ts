@@ -47,7 +47,7 @@ export class ReviewLoad {
       else this.done++;
     } catch (error) {
       const text = String(error);
-      if (isBad && / 422: .*denied the request: ingresses shop\//.test(text)) this.denied++;
+      if (isBad && / 400: .*denied the request: ingresses shop\//.test(text)) this.denied++;
       else this.failures.push(`${count}: ${text}`);
     }
     this.slowestMs = Math.max(this.slowestMs, performance.now() - started);

@@ -33,7 +33,7 @@ describe('rendergate demo', () => {
     expect(stdout.match(/time: queue [\d.]+ ms, overlay [\d.]+ ms, render [\d.]+ ms, check [\d.]+ ms/g)).toHaveLength(
       10,
     );
-    expect(stdout.match(/(?:Error from server \(\w+\)|The request is invalid): admission webhook/g)).toHaveLength(4);
+    expect(stdout.match(/Error from server \(\w+\): admission webhook/g)).toHaveLength(4);
     expect(stdout).toMatch(/^ +Warning: .*blog\.example\.com\/admin.*allow list/m);
     expect(stdout).toMatch(/retryAfterSeconds: 1/);
     expect(stdout).toMatch(/^ +Warning: .*shop\/api/m);

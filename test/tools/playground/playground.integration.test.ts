@@ -135,7 +135,9 @@ describe('evaluation', () => {
     const denied = await evaluate(example('new-ingress', 0));
     expect(denied).toMatchObject({ warm: true, verdict: { allowed: false }, reload: { action: 'none' } });
     expect(denied.impact).toBeUndefined();
-    expect(denied.verdict?.text).toMatch(/^The request is invalid: error when creating .* unexpected character/);
+    expect(denied.verdict?.text).toMatch(
+      /^Error from server \(BadRequest\): error when creating .* unexpected character/,
+    );
     expect(denied.diagnostics).toMatchObject([
       { position: { editor: 'change', line: 7 } },
       { position: { file: 'proxy/backends.eta' } },
