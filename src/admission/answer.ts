@@ -3,7 +3,7 @@ import type { AdmissionRequest } from './decode-review.js';
 import type { ReviewRecord } from './review-record.js';
 import type { Judgement } from './decision.js';
 import { statusOf } from './rejection-status.js';
-import { wrapWarnings } from './wrap-warnings.js';
+import { fitWarnings } from './fit-warnings.js';
 
 /** Builds the response. It always echoes the request's uid, apiVersion and kind. */
 export function answerReview(
@@ -16,7 +16,7 @@ export function answerReview(
     uid,
     allowed: decision.kind === 'allowed',
     ...(decision.kind === 'allowed' ? {} : { status: statusOf(decision) }),
-    ...(warnings.length === 0 ? {} : { warnings: wrapWarnings(warnings) }),
+    ...(warnings.length === 0 ? {} : { warnings: fitWarnings(warnings) }),
     auditAnnotations: { verdict: decision.reason },
   };
   return JSON.stringify({ apiVersion, kind: 'AdmissionReview', response });

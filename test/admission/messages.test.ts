@@ -10,7 +10,7 @@ import {
   warningLine,
   warningLines,
 } from '../../src/admission/messages.js';
-import { wrapWarnings } from '../../src/admission/wrap-warnings.js';
+import { wrapWarnings } from '../../src/tools/review/wrap-warnings.js';
 import type { ReviewedChange } from '../../src/admission/reviewed-change.js';
 import type { TracedFault } from '../../src/render/protocol/messages.js';
 import { site } from '../support/render-config.js';
@@ -51,13 +51,13 @@ describe('a warning', () => {
     expect(warningLine(text)).toBe(line);
   });
 
-  it('has at most 120 characters and no half of a pair at its end', () => {
+  it('has lines of at most 120 characters in the JSON of review, and no half of a pair at its end', () => {
     expect(wrapWarnings(['x'.repeat(120)])).toEqual(['x'.repeat(120)]);
     expect(wrapWarnings([`${'x'.repeat(118)}😀yyy`])).toEqual(['x'.repeat(118), '… 😀yyy']);
     expect(warningLine(`${'x'.repeat(358)}😀yyy`)).toBe(`${'x'.repeat(358)}…`);
   });
 
-  it('continues on another line, at the fix or else at a space', () => {
+  it('continues on another line there, at the fix or else at a space', () => {
     const cause = `${'word '.repeat(20)}is missing`;
     expect(wrapWarnings([`${cause}; create the Service`, `${cause} from the cluster`])).toEqual([
       `${cause};`,

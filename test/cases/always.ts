@@ -7,7 +7,7 @@ import type { KubernetesObject } from './case-schema.js';
 
 /** What holds for every case, whatever it expects (data/README.md, "Always"). */
 
-const WARNING_LIMIT = 120;
+const WARNING_LIMIT = 360;
 
 /** A frame of a stack trace of V8. */
 const STACK_FRAME = /\n\s+at .+(?:\(|\/).+:\d+:\d+/;

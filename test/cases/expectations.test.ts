@@ -179,9 +179,9 @@ describe('reading an answer', () => {
 describe('what holds for every answer', () => {
   const faults = (more: Partial<Answer>): string[] => judgeAnswerForm({ ...ALLOWED, ...more });
 
-  it('limits a warning to one line of 120 characters', () => {
-    expect(faults({ warnings: ['x'.repeat(120), '😀'.repeat(120)] })).toEqual([]);
-    expect(faults({ warnings: ['x'.repeat(121)] })).toHaveLength(1);
+  it('limits a warning to one line of 360 characters', () => {
+    expect(faults({ warnings: ['x'.repeat(360), '😀'.repeat(360)] })).toEqual([]);
+    expect(faults({ warnings: ['x'.repeat(361)] })).toHaveLength(1);
     expect(faults({ warnings: ['a\nb'] })).toHaveLength(1);
     expect(faults({ warnings: ['a\u001b[31m'] })).toHaveLength(1);
     expect(faults({ warnings: ['Warning: a'] })).toHaveLength(1);

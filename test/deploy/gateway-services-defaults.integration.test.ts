@@ -56,7 +56,7 @@ async function apply(spec: object): Promise<{ service: Service | undefined; warn
   const { allowed, warnings = [] } = await cluster.review(edge(spec));
   expect(allowed).toBe(true);
   await cluster.store(edge(spec));
-  return { service: await serviceOf('edge'), warnings: warnings.join('\n').replace(/\n…\s*/g, ' ') };
+  return { service: await serviceOf('edge'), warnings: warnings.join('\n') };
 }
 
 describe('without allow lists', () => {

@@ -230,7 +230,7 @@ describe('Gateways with Services', () => {
     const { allowed, warnings = [] } = await cluster.review(edge(spec));
     expect(allowed).toBe(true);
     // A long warning continues on further lines.
-    expect(warnings.filter((line) => !line.startsWith('…'))).toEqual([expect.stringContaining('spec.')]);
+    expect(warnings).toEqual([expect.stringContaining('spec.')]);
     await store(edge(spec));
     expect(problemsOf(cluster, edge())).toContain(problem);
     expect(await serviceOf('edge')).toBeUndefined();

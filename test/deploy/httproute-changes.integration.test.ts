@@ -115,9 +115,8 @@ test('an identical match gets a warning, and is served when the older route is d
   await cluster.store(older);
   const { allowed, warnings } = await cluster.review(newer);
   expect(allowed).toBe(true);
-  const unwrapped = warnings.join('\n').replaceAll('\n…', '').split('\n');
   const rest = 'is already served by shop/older (older); change one of the matches';
-  expect(unwrapped.toSorted()).toEqual([
+  expect(warnings.toSorted()).toEqual([
     expect.stringContaining(`spec.rules[0]: GET b.test/same with version ${rest}`),
     expect.stringContaining(`spec.rules[0]: b.test/same ${rest}`),
   ]);

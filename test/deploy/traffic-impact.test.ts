@@ -34,8 +34,7 @@ const cluster = await openCluster([
 async function warningsOf(object, operation) {
   const { message, warnings } = await cluster.review(object, operation);
   expect(message).toBe('');
-  const whole = warnings.join('\n').replaceAll('\n… ', ' ').split('\n');
-  return whole.filter((warning) => /^(Ingress|HTTPRoute) |^\d+ more/.test(warning));
+  return warnings.filter((warning) => /^(Ingress|HTTPRoute) |^\d+ more/.test(warning));
 }
 
 describe('an update that breaks routes which it still asks for', () => {

@@ -51,7 +51,7 @@ describe('a field that the templates do not implement', () => {
   async function ignoredIn(object: object): Promise<string[]> {
     const { allowed, warnings = [] } = await cluster.review(object);
     expect(allowed).toBe(true);
-    const text = warnings.join('\n').replace(/\n…\s*/g, ' ');
+    const text = warnings.join('\n');
     return [...text.matchAll(/(spec\S+) is not supported and has no effect/g)].map(([, path = '']) => path);
   }
 

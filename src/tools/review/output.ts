@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import { createTwoFilesPatch } from 'diff';
 import type { Decision, Judgement } from '../../admission/decision.js';
-import { wrapWarnings } from '../../admission/wrap-warnings.js';
 import { type ScopeFields, scopeFields } from '../../check/scope-policy.js';
 import { hasSchema } from '../../input/schemas.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
@@ -12,6 +11,7 @@ import type { ImpactReport } from '../../render/protocol/traffic.js';
 import type { Engine } from '../offline/engine.js';
 import { impactLines } from '../offline/impact.js';
 import { redactUsers } from '../../util/userlist-passwords.js';
+import { wrapWarnings } from './wrap-warnings.js';
 
 const MAX_IMPACT_LINES = 20;
 
@@ -58,7 +58,6 @@ function codeOf(decision: Decision): number {
   return decision.kind === 'denied' ? 422 : decision.code;
 }
 
-/** The warnings are those of an AdmissionReview, with the same length limit. */
 export function formatJson(results: readonly ReviewJson[]): string {
   const wrapped = results.map((result) => ({ ...result, warnings: wrapWarnings(result.warnings) }));
   return `${JSON.stringify(wrapped.length === 1 ? wrapped[0] : wrapped, null, 2)}\n`;

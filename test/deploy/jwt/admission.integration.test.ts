@@ -50,7 +50,7 @@ const cluster = await openCluster(
 );
 
 /** A long warning continues in a line that starts with an ellipsis. */
-const textOf = (warnings) => warnings.join(' ').replaceAll(' … ', ' ');
+const textOf = (warnings) => warnings.join(' ');
 
 describe('a review', () => {
   it.each([

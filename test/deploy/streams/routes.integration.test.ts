@@ -48,7 +48,7 @@ const listenersOf = (object: object): ListenerStatus[] =>
 const attachedRoutes = (): number[] => listenersOf(edge).map((listener) => listener.attachedRoutes);
 const entries = async (): Promise<string[]> =>
   ((await cluster.files()).get('streams.map') ?? '').split('\n').filter(Boolean);
-const oneLine = (texts: readonly string[]): string => texts.join(' ').replaceAll('… ', '').replace(/\s+/g, ' ');
+const oneLine = (texts: readonly string[]): string => texts.join(' ').replace(/\s+/g, ' ');
 const warningsOf = async (object: object, operation?: 'DELETE'): Promise<string> =>
   oneLine((await cluster.review(object, operation)).warnings);
 

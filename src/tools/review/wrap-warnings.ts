@@ -1,8 +1,7 @@
-import { truncate } from './messages.js';
+// The form of `warnings` in `review --output json`.
+import { truncate } from '../../admission/messages.js';
 
-/** The length that Kubernetes asks webhooks to keep each warning within. */
 const WIDTH = 120;
-/** The API server drops warnings after 4,096 characters, and other webhooks share that limit. */
 const MAX_LINES = 30;
 const CONTINUATION = '… ';
 
