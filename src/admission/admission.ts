@@ -25,6 +25,7 @@ import { ReviewLine } from './review-line.js';
 import { ReviewProgress } from './review-progress.js';
 import type { ReviewRecord } from './review-record.js';
 import { rawLabel, type ReviewedChange, scopeOf } from './reviewed-change.js';
+import { scheduledUser } from './scheduled-user.js';
 
 export interface AdmissionOptions {
   readonly config: RenderConfig;
@@ -161,7 +162,7 @@ export class Admission {
     // A deletion is only reviewed for its warnings.
     const maxMs = isDeletion ? config.admission.renderTimeoutMs + FAIL_OPEN_WAIT_MS : Infinity;
     const deadline = call.receivedAt + Math.min(this.#budget(call), maxMs);
-    const { user } = request;
+    const user = scheduledUser(request.user);
     const need = this.#verdictNeed(scope.change, call);
     const withDelay = need === 'required' ? this.#retryDelays.open(user, label) : undefined;
     const asked = { reviewed: scope.change, user, deadline, receivedAt: call.receivedAt, signal: call.signal };
