@@ -35,6 +35,7 @@ import { compareForRendergate } from './own-controller.js';
 import { type ChangeResult, type Comparison, type DiffReport, type FailOn, failuresOf, verdictOf } from './report.js';
 import { type Settings, settingsOf } from './settings.js';
 import { parseStored } from './stored.js';
+import { servesRoutes } from './traffic-kinds.js';
 import { readTree, type Tree } from './tree.js';
 
 export interface DiffOptions extends InputOptions {
@@ -134,6 +135,9 @@ async function compare(
   if (resources.summary.has('unreadable')) errors.push('--resources has unreadable manifests');
   if (isOwn && changes.reviewed.some(({ object }) => isIngress(object)))
     errors.push(...[classes.problem([...resources.objects, ...objects]) ?? []].flat());
+  // Such a gate would pass every outage.
+  if (!comparison.isDeclared && servesRoutes(config) && options.failOn.some((type) => type !== 'reload'))
+    errors.push('--fail-on needs a configuration that declares its traffic; declare it, or leave out --fail-on');
   const report = reportOf(old, next, { ...comparison, errors }, isOwn, options);
 
   for (const result of comparison.results.values()) countResult(result, summary);
@@ -168,10 +172,7 @@ function brokenFiles(old: Tree, next: Tree): readonly string[] {
 }
 
 function reportOf(old: Tree, next: Tree, comparison: Comparison, isOwn: boolean, options: Run): DiffReport {
-  const { results, isDeclared, reload } = comparison;
-  const errors = [...comparison.errors];
-  if (!isDeclared && options.failOn.some((type) => type !== 'reload'))
-    errors.push('--fail-on needs a configuration that declares its traffic');
+  const { results, isDeclared, reload, errors } = comparison;
   const changes = [...results].map(([{ operation }, result]): ChangeResult => {
     const { object, verdict, code, message, warnings, skipped } = result;
     return { object, operation, verdict, code, message, warnings, ...(skipped !== undefined && { skipped }) };

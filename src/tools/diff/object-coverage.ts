@@ -12,10 +12,9 @@ import { type Coverage, type CoverageEntry, entryOf } from './coverage.js';
 import { isPortable } from './portable.js';
 import type { ChangeResult, Comparison } from './report.js';
 import { policyRules, PROXY_ANNOTATION, UNDERSTOOD_ANNOTATION } from './restrictions.js';
-import { mayAffectTraffic } from './traffic-kinds.js';
+import { mayAffectTraffic, ROUTING_KIND } from './traffic-kinds.js';
 import { hasSameContent, type Tree } from './tree.js';
 
-const ROUTING_KIND = /^(Ingress|Gateway|ListenerSet|\w+Route)$/;
 /** Of the understood annotations, those whose values are not compared, and may decide who gets through or where to. */
 const OPAQUE_ANNOTATION = /snippet|\/(enable-(?!cors)|modsecurity|satisfy|default-backend|mirror-|deny-paths|config-)/;
 const COMMON_FILTER = /^(Re(quest|sponse)HeaderModifier|RequestRedirect|URLRewrite|RequestMirror|CORS)$/;

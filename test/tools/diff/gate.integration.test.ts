@@ -280,3 +280,32 @@ describe('each changed file is accounted for', () => {
     expect(summaries).toEqual([]);
   });
 });
+
+describe('a configuration that declares no traffic', () => {
+  const alert = (expr: string): object => object('example.com/v1', 'AlertRule', 'down', { expr });
+  const rules = {
+    watchedResources: {
+      rules: { apiVersion: 'example.com/v1', kind: 'AlertRule', resource: 'alertrules', review: true },
+    },
+    components: { rules: { source: 'rules', template: '<%= item.spec.expr %>\n' } },
+    outputs: { 'rules.txt': { kind: 'text', template: "<%~ render('rules') %>" } },
+    check: { command: ['grep', '-q', 'up', '{dir}/rules.txt'] },
+  };
+  const ingresses = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', resource: 'ingresses' };
+  const withIngresses = { ...rules, watchedResources: { ...rules.watchedResources, ingresses } };
+
+  it.each([
+    ['passes a valid change', rules, 'up == 1', 0, 'Traffic: unknown'],
+    ['stops an invalid change', rules, 'down', 1, 'denied'],
+    ['cannot be gated if it watches Ingresses', withIngresses, 'up == 1', 2, 'declares its traffic'],
+    ['cannot be gated if it is for HAProxy', { extends: 'shipped-0.1' }, 'up == 1', 2, 'declares its traffic'],
+  ])('%s', async (_name, spec, expr, code, text) => {
+    const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec };
+    const files = { 'config.yaml': config, 'old/a.yaml': alert('up == 0'), 'new/a.yaml': alert(expr) };
+    const cwd = repository(scratch.folder(String(count++)), textsOf(files));
+
+    const result = await rendergate(['diff', 'old', 'new', '--config=config.yaml', '--fail-on', GATE], { cwd });
+
+    expect(result).toMatchObject({ code, stdout: expect.stringContaining(text) });
+  });
+});
