@@ -188,6 +188,28 @@ describe('an ordinary change', () => {
   });
 });
 
+describe('a renamed listener', () => {
+  const renamed = { ...HTTP_LISTENER, name: 'public' };
+  const lossesOf = async (listeners: object[]): Promise<string[]> =>
+    (await cluster.review(edge(listeners))).warnings.filter((warning) => warning.includes(' loses '));
+
+  it('gets no warning of the routes that stay attached', async () => {
+    expect(await lossesOf([renamed, HTTPS])).toEqual([]);
+  });
+
+  it('does not hide what they lose with another listener', async () => {
+    expect(await lossesOf([renamed])).toEqual([expect.stringContaining('shop/api loses route api.test/cart')]);
+  });
+
+  it('has no impact', async () => {
+    await cluster.world.runtime.host.request('markTraffic', null);
+    await cluster.store(edge([renamed, HTTPS]));
+    const { impacts } = await cluster.world.runtime.host.request('impactSinceMark', { limit: 10 });
+    await cluster.store(edge());
+    expect(impacts).toEqual([]);
+  });
+});
+
 it('counts the losers of a large change', async () => {
   const many = Array.from({ length: 9 }, (_, at) => ingress('shop', `n${at}`, paths('many.test', `/${at}`)));
   await cluster.store(...many);

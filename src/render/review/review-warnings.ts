@@ -6,6 +6,7 @@ import { objectPart, parseInstanceKey } from '../protocol/keys.js';
 import type { ObjectChange } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
 import { instancesOfObject } from '../worker/object-instances.js';
+import { withoutRenamedKeys } from './renamed-keys.js';
 import { type WinnerChanges, winnerChangesOf } from './winner-changes.js';
 
 /** All warnings of the reviewed object, and the new ones that the change causes for other objects. */
@@ -22,7 +23,7 @@ export function* warningsOf(session: RenderSession, change: ObjectChange): Pausa
     .filter(isWarning);
   const messages = [...own.filter(isWarning), ...others].map((event) => event.message);
   const ownObject = objectPart(change.alias, change.namespace, change.name);
-  const winners = yield* winnerChangesOf(session);
+  const winners = yield* withoutRenamedKeys(session, yield* winnerChangesOf(session));
   const lost = losses(winners, new Set([ownObject, ...others.map(({ object }) => object)]));
   return [...new Set([...messages, ...takeovers(winners), ...lost, ...lostBackends(session, ownKeys)])];
 }

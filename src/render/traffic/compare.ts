@@ -108,8 +108,9 @@ function routeChange(
 
   const [old, next] = [before.route.record, after.route.record];
   if (next.isExpected === true && old.isExpected !== true) return { ...change, types: ['added'] };
-  const isSameMatch = sameMatch(old, next) && old.table === next.table;
   const isOtherOwner = refKey(was.object) !== refKey(is.object);
+  // An object's route stays the same in another table, such as that of a renamed listener.
+  const isSameMatch = sameMatch(old, next) && (old.table === next.table || !isOtherOwner);
   const isRemoved = !isSameMatch && !isKept && (older.has(after.route) || samePath(old, requests));
   const isSameRoute = isSameMatch && !isOtherOwner;
   // The networks of two routes are compared in pairs.
