@@ -3,7 +3,7 @@ import type { BacklogRelation } from '../protocol/messages.js';
 import type { RenderSession } from '../session/render-session.js';
 import { RenderFailure } from '../stages/template-fault.js';
 import { compareServedTraffic } from '../traffic/compare.js';
-import { declaredFaults } from '../traffic/outages.js';
+import { declaredFaults, outageSuspects } from '../traffic/outages.js';
 import { shadowWarnings } from '../traffic/shadowed-routes.js';
 import { diffOf } from '../traffic/traffic-index.js';
 import { INCOMPLETE_WARNING, trafficWarnings } from '../traffic/warnings.js';
@@ -25,7 +25,8 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   const { config } = session.context.plan;
   const before = review.parent.traffic;
   const diff = diffOf(before, needsTraffic ? session.traffic : before);
-  const traffic = yield* compareServedTraffic(config, diff);
+  const isSuspect = outageSuspects(body.change, session.base.traffic, session.traffic);
+  const traffic = yield* compareServedTraffic(config, diff, isSuspect);
 
   // A deletion is never denied. Its author gets the Events as warnings.
   const denials = body.change.text === undefined ? [] : denialsOf(session, body.change, traffic.found);

@@ -7,7 +7,15 @@ import { directRequests, indirectRequests } from './affected-requests.js';
 import { answerOf, type Kinds } from './answer.js';
 import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
 import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
-import { diffOf, first, matchKey, scan, type TrafficDiff, type TrafficIndex } from './traffic-index.js';
+import {
+  type Difference,
+  diffOf,
+  first,
+  matchKey,
+  scan,
+  type TrafficDiff,
+  type TrafficIndex,
+} from './traffic-index.js';
 
 export interface Side extends Resolution {
   readonly answer: Answer | undefined;
@@ -29,9 +37,16 @@ export function compareTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex
   return runToEnd(withinSteps((spend) => compare(kinds, diffOf(was, is), false, spend), Infinity)).found;
 }
 
-/** Only the changes of requests that had a route, which is all that warnings and denials need. */
-export function compareServedTraffic(kinds: Kinds, diff: TrafficDiff): Pausable<SearchResult<TrafficChange>> {
-  return withinSteps((spend) => compare(kinds, withoutNewEntryPoints(diff), true, spend));
+/**
+ * Only the changes of requests that had a route, which is all that warnings and denials need. The urgent differences are
+ * compared first, so that the others cannot use up their steps.
+ */
+export function compareServedTraffic(
+  kinds: Kinds,
+  diff: TrafficDiff,
+  isUrgent?: (difference: Difference) => boolean,
+): Pausable<SearchResult<TrafficChange>> {
+  return withinSteps((spend) => compare(kinds, withoutNewEntryPoints(diff), true, spend, isUrgent));
 }
 
 function* compare(
@@ -39,6 +54,7 @@ function* compare(
   { was, is, differences }: TrafficDiff,
   isServedOnly: boolean,
   spend: Spend,
+  isUrgent: (difference: Difference) => boolean = () => false,
 ): Generator<readonly TrafficChange[]> {
   const [before, after] = [new Router(was, spend), new Router(is, spend)];
   const seen = new Set<string>();
@@ -50,8 +66,10 @@ function* compare(
     const change = changeOf(kinds, requests, resolution, before, after);
     return change.types.length > 0 ? [change] : [];
   };
-  for (const requests of directRequests(differences, before, after)) yield changesOf(requests);
-  for (const requests of indirectRequests(differences, before, after)) yield changesOf(requests);
+  for (const part of [differences.filter(isUrgent), differences.filter((one) => !isUrgent(one))]) {
+    for (const requests of directRequests(part, before, after)) yield changesOf(requests);
+    for (const requests of indirectRequests(part, before, after)) yield changesOf(requests);
+  }
 }
 
 /** No request had a route on a new entry point, and all routes of a Gateway can attach to one. */
