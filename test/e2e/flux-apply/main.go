@@ -1,11 +1,12 @@
 // Applies the manifests on standard input with Flux's applier, in the cluster of the kubeconfig in its argument.
 // Like kustomize-controller, it dry-runs all objects, applies them, and then deletes those of the previous commit that are gone.
 //
-//	flux-apply KUBECONFIG [PREVIOUS-MANIFESTS]
+//	flux-apply [-force] KUBECONFIG [PREVIOUS-MANIFESTS]
 package main
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"log"
 	"os"
@@ -51,12 +52,15 @@ func staleObjects(previous []*unstructured.Unstructured, applied *ssa.ChangeSet)
 
 func main() {
 	log.SetFlags(0)
+	options := ssa.DefaultApplyOptions()
+	flag.BoolVar(&options.Force, "force", false, "recreate objects whose immutable fields change, as spec.force does")
+	flag.Parse()
 	ctx := context.Background()
-	manager := newManager(os.Args[1])
-	applied := must(manager.ApplyAllStaged(ctx, must(utils.ReadObjects(os.Stdin)), ssa.DefaultApplyOptions()))
+	manager := newManager(flag.Arg(0))
+	applied := must(manager.ApplyAllStaged(ctx, must(utils.ReadObjects(os.Stdin)), options))
 	fmt.Println(applied)
-	if len(os.Args) > 2 {
-		previous := must(utils.ReadObjects(must(os.Open(os.Args[2]))))
+	if flag.NArg() > 1 {
+		previous := must(utils.ReadObjects(must(os.Open(flag.Arg(1)))))
 		fmt.Println(must(manager.DeleteAll(ctx, staleObjects(previous, applied), ssa.DefaultDeleteOptions())))
 	}
 }

@@ -287,8 +287,8 @@ describe('a configuration that declares no traffic', () => {
     watchedResources: {
       rules: { apiVersion: 'example.com/v1', kind: 'AlertRule', resource: 'alertrules', review: true },
     },
-    components: { rules: { source: 'rules', template: '<%= item.spec.expr %>\n' } },
-    outputs: { 'rules.txt': { kind: 'text', template: "<%~ render('rules') %>" } },
+    components: { rules: { source: 'rules', kind: 'text', group: 'rules', template: '<%= item.spec.expr %>\n' } },
+    outputs: { 'rules.txt': { kind: 'text', template: "<%~ group('rules') %>" } },
     check: { command: ['grep', '-q', 'up', '{dir}/rules.txt'] },
   };
   const ingresses = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', resource: 'ingresses' };
