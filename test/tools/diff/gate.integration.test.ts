@@ -287,25 +287,29 @@ describe('a configuration that declares no traffic', () => {
     watchedResources: {
       rules: { apiVersion: 'example.com/v1', kind: 'AlertRule', resource: 'alertrules', review: true },
     },
-    components: { rules: { source: 'rules', kind: 'text', group: 'rules', template: '<%= item.spec.expr %>\n' } },
-    outputs: { 'rules.txt': { kind: 'text', template: "<%~ group('rules') %>" } },
-    check: { command: ['grep', '-q', 'up', '{dir}/rules.txt'] },
+    components: { rules: { source: 'rules', kind: 'yaml', group: 'rules', template: '- <%= item.spec.expr %>\n' } },
+    outputs: { 'rules.yml': { kind: 'yaml', template: "<%~ group('rules') %>" } },
+    check: { command: ['grep', '-q', 'up', '{dir}/rules.yml'] },
   };
   const ingresses = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', resource: 'ingresses' };
+  const forHaproxy = {
+    ...rules,
+    outputs: { ...rules.outputs, 'haproxy.cfg': { kind: 'haproxy', template: 'global\n' } },
+  };
   const withIngresses = { ...rules, watchedResources: { ...rules.watchedResources, ingresses } };
 
   it.each([
     ['passes a valid change', rules, 'up == 1', 0, 'Traffic: unknown'],
     ['stops an invalid change', rules, 'down', 1, 'denied'],
     ['cannot be gated if it watches Ingresses', withIngresses, 'up == 1', 2, 'declares its traffic'],
-    ['cannot be gated if it is for HAProxy', { extends: 'shipped-0.1' }, 'up == 1', 2, 'declares its traffic'],
+    ['cannot be gated if it is for HAProxy', forHaproxy, 'up == 1', 2, 'declares its traffic'],
   ])('%s', async (_name, spec, expr, code, text) => {
-    const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec };
+    const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'rules' }, spec };
     const files = { 'config.yaml': config, 'old/a.yaml': alert('up == 0'), 'new/a.yaml': alert(expr) };
     const cwd = repository(scratch.folder(String(count++)), textsOf(files));
 
     const result = await rendergate(['diff', 'old', 'new', '--config=config.yaml', '--fail-on', GATE], { cwd });
 
-    expect(result).toMatchObject({ code, stdout: expect.stringContaining(text) });
+    expect(result).toEqual(expect.objectContaining({ code, stdout: expect.stringContaining(text) }));
   });
 });
