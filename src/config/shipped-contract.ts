@@ -52,6 +52,13 @@ export const FROZEN_SETTINGS: readonly string[] = [
 /** Newer settings that release 0.1 can ignore without opening access. The chart derives the last two from other values. */
 export const IGNORABLE_SETTINGS = ['routeMetrics', 'latencySamplePercent', 'tracing', 'tcpServices', 'ipFamiliesFrom'];
 
+/** Newer settings that protect nothing, so a configuration of release 0.1 may implement them in its own templates. */
+export const UNPROTECTIVE_SETTINGS: readonly string[] = [
+  ...IGNORABLE_SETTINGS,
+  ...['compression', 'errorPages', 'errorPageService', 'http3', 'jsonAccessLog', 'publishNodeAddresses'],
+  ...['requestId', 'zoneAwareRouting'],
+];
+
 export const HOST_OWNERSHIP = {
   setting: 'hostOwnership',
   /** Of the Events for the hosts that it refuses. */

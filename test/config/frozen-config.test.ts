@@ -52,7 +52,7 @@ describe('extends: shipped', () => {
     ['spec.outputs.mine renders the shipped snippet "gateway-global",', output("<%~ snippet('gateway-global') %>")],
     ...['<%= extraContext.hsts %>', "<%= extraContext['hsts'] %>", "<% const { a, hsts = '' } = extraContext %>"].map(
       (template) => [
-        'spec.extraContext.hsts is read by your templates, and has the name of a newer shipped setting,',
+        'spec.extraContext.hsts is read by your templates, and has the name of a newer shipped setting but not its form,',
         { extraContext: { hsts: 'max-age=60' }, ...output(template) },
       ],
     ),
@@ -72,6 +72,40 @@ describe('extends: shipped', () => {
     const config = load(spec);
     expect(isFrozen(config)).toBe(true);
     expect(config.warnings).toEqual([expect.stringContaining(`${cause} so the frozen configuration`)]);
+  });
+});
+
+describe('a shipped setting that an own template reads', () => {
+  const reading = (key: string, value: unknown) => ({
+    extraContext: { [key]: value },
+    ...output(`<%= toJson(extraContext.${key}) %>`),
+  });
+  const OLD_PART = { modules: { cors: { code: '' } } };
+  const PROTECTIONS: [string, unknown][] = [
+    ['hostOwnership', { mode: 'first' }],
+    ['destinations', { requireGrants: true }],
+    ['externalAuth', { global: { url: 'http://login.auth.svc.cluster.local/check' } }],
+    ['defaultAnnotations', { 'rendergate.dev/allow-source-range': '10.0.0.0/8' }],
+    ['hsts', { enabled: true }],
+  ];
+
+  it.each([...PROTECTIONS, ['jsonAccessLog', true], ['tlsProfile', {}]])('stays in force: %s', (key, value) => {
+    const config = load(reading(key, value));
+    expect([isFrozen(config), config.warnings]).toEqual([false, undefined]);
+  });
+
+  it.each([{ mode: 'frist' }, { mod: 'first' }, 'first'])('has its mistake reported: %j', (value) => {
+    expect(() => load(reading('hostOwnership', value))).toThrow('extraContext.hostOwnership');
+  });
+
+  it.each(PROTECTIONS)('is refused with the templates of 0.1, which would not enforce it: %s', (key, value) => {
+    for (const cause of [OLD_PART, { extends: 'shipped-0.1' }])
+      expect(() => load({ ...reading(key, value), ...cause })).toThrow(`spec.extraContext.${key}: has no effect`);
+  });
+
+  it('is left to a configuration of 0.1 if it protects nothing, or has other fields', () => {
+    expect(isFrozen(load({ ...reading('jsonAccessLog', true), ...OLD_PART }))).toBe(true);
+    expect(isFrozen(load(reading('destinations', { europe: 'eu.example.com' })))).toBe(true);
   });
 });
 

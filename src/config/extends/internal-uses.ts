@@ -1,9 +1,10 @@
 import { fieldName, type FieldPath } from '../mistakes/diagnostics.js';
 import { PART_SECTIONS } from './frozen-config.js';
+import { newerSettings } from './newer-settings.js';
 import { entriesOf, listAt, ownValue, valueAt } from '../schema/schema-issues.js';
 import { shown } from '../schema/schema.js';
 import type { References, Templates } from '../code/templates.js';
-import { EXTENSION_POINTS, FROZEN_SETTINGS } from '../shipped-contract.js';
+import { EXTENSION_POINTS } from '../shipped-contract.js';
 
 type Section = (typeof PART_SECTIONS)[number];
 
@@ -84,17 +85,15 @@ export function internalUses(
 }
 
 /**
- * The keys that the document's own parts read, and that shipped settings have taken since release 0.1. None if it sets
- * another newer setting, because then it was not written for that release.
+ * The document's own keys that the current templates would take for their settings. None if it also uses a newer setting,
+ * because then it was not written for release 0.1.
  */
 function ownSettings(own: unknown, parts: readonly Part[], current: unknown): Use[] {
-  const newer = sectionOf(own, 'extraContext')
-    .map(([key]) => key)
-    .filter((key) => !FROZEN_SETTINGS.includes(key) && valueAt(current, ['spec', 'extraContext', key]) !== undefined);
   const read = settingsRead(parts);
-  if (!newer.every((key) => read.has(key))) return [];
-  const what = 'is read by your templates, and has the name of a newer shipped setting';
-  return newer.map((key) => ({ path: ['spec', 'extraContext', key], what }));
+  const newer = newerSettings(own, current, read);
+  if (!newer.every(({ key }) => read.has(key))) return [];
+  const what = 'is read by your templates, and has the name of a newer shipped setting but not its form';
+  return newer.filter(({ isOwn }) => isOwn).map(({ key }) => ({ path: ['spec', 'extraContext', key], what }));
 }
 
 /** The keys of `extraContext` that a document's own parts read. */
