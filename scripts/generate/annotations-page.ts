@@ -19,6 +19,7 @@ export function annotationsPage(): string {
 <!-- Generated from deploy/haproxy/features by "npm run manifests". Do not edit. -->
 
 Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths. Values are strings, so quote numbers and booleans.
+A timeout, interval, tolerance or slow start can have several units, as in \`1m30s\`.
 
 An invalid value is denied. An unknown annotation with the prefix \`${PREFIX}\` is ignored with a [warning](routing.md#warnings).
 If it resembles an access rule, such as \`whitelist-source-range\` or \`auth-uri\`, a change that adds it or edits its value is denied, with the right name.

@@ -45,6 +45,17 @@ describe('readAnnotations', () => {
       { pathRewrite: { regex: '(*LIMIT_MATCH=1000)\\x25[a-f]{40}', replacement: '/' } },
     ],
     ['config-backend', '', {}],
+    ['timeout-server', '1m30s', { timeoutServer: '90s' }],
+    ['timeout-server', '1h 30m', { timeoutServer: '5400s' }],
+    ['timeout-connect', '1s500ms', { timeoutConnect: '1500ms' }],
+    ['timeout-connect', '0s1us', { timeoutConnect: '1ms' }],
+    ['timeout-server', '5m', { timeoutServer: '5m' }],
+    ['timeout-server', 'soon', { timeoutServer: 'soon' }],
+    ['proxy-read-timeout', '1m30s', { proxyReadTimeout: 90 }],
+    ['slow-start', '1m30s', { slowStart: 90 }],
+    ['health-check-interval', '2m', { healthCheckInterval: 120 }],
+    ['auth-timeout', '1m0s', { authTimeout: 60 }],
+    ['jwt-clock-tolerance', '1m30s', { jwtClockTolerance: 90 }],
   ])('parses %s: %j', (name, value, settings) => {
     expect(readAnnotations(annotated({ [name]: value }))).toEqual(settings);
   });
@@ -54,6 +65,16 @@ describe('readAnnotations', () => {
     loadModule<typeof Misnamed>('annotations/misnamed').checkUnknownAnnotations(instance);
     expect(readAnnotations(instance)).toEqual({ timeoutConnect: '5' });
     expect(reasonsOf(instance)).toEqual(['UnknownAnnotation', 'TimeoutWithoutUnit']);
+  });
+
+  it('reduces a sum that HAProxy would refuse, so that a stored object stays served', () => {
+    const instance = annotated({ 'timeout-server': '24d48h' });
+    expect(readAnnotations(instance)).toEqual({ timeoutServer: '2147483s' });
+    expect(reasonsOf(instance)).toEqual(['TimeoutTooLong']);
+  });
+
+  it.each(['1h1s', '1s500ms', '0m0s', '1000', '1m30'])('rejects slow-start: %s', (value) => {
+    expect(() => readAnnotations(annotated({ 'slow-start': value }))).toThrow('allowed range');
   });
 
   it('rejects raw configuration unless the operator enabled it', () => {

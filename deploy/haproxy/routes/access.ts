@@ -9,10 +9,10 @@ import { routeKindOf } from '../common/route-kinds.js';
 import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
 import { externalAuthOf } from '../features/external-auth/policy.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
-import { millisecondsOf } from '../features/timeouts/model.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import { publishFeatures } from '../policy/from-features.js';
+import { millisecondsOf } from '../values/durations.js';
 
 const CONSEQUENCE = 'requests get a 403';
 

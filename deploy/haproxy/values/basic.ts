@@ -39,16 +39,6 @@ export function parseSize(value: string, context: ParseContext): number {
   }
 }
 
-/** The value is written as one quoted word, and HAProxy validates it. */
-export function parseTimeout(value: string, context: ParseContext): string {
-  if (value.includes('%')) context.reject('contains a percent sign');
-  // Other controllers read a bare number as seconds.
-  if (/^[1-9]\d*$/.test(value)) {
-    context.warn('TimeoutWithoutUnit', `${context.name} ${value} has no unit, so it is ${value} ms`);
-  }
-  return value;
-}
-
 /** Accepts only addresses: HAProxy would open the file in `-f FILE`, and look up a name in DNS. */
 export function parseNetworks(value: string, context: ParseContext): string[] {
   const networks = value.split(/[\s,]+/).filter((network) => network !== '');

@@ -1,24 +1,9 @@
 import { sortBy, unique } from 'rendergate';
 import { isName } from '../common/fields.js';
-import { SAME_IN_NGINX } from '../common/instance.js';
 import type { ParseContext } from './annotation.js';
 import { parseChoice } from './basic.js';
 
-// HAProxy keeps a timeout in 31 bits of milliseconds.
-const MAX_TIMEOUT_SECONDS = 2147483;
 const NGINX_PROTOCOLS: Record<string, string> = { HTTP: 'http', HTTPS: 'https', GRPC: 'h2', GRPCS: 'h2-tls' };
-
-export function parseTimeoutSeconds(value: string, context: ParseContext): number {
-  if (!/^[1-9]\d*s?$/.test(value)) context.reject('is not a positive whole number of seconds');
-  const seconds = Number.parseInt(value, 10);
-  if (seconds <= MAX_TIMEOUT_SECONDS) return seconds;
-  context.warn(
-    'TimeoutTooLong',
-    `${context.name} is reduced to HAProxy's limit of ${MAX_TIMEOUT_SECONDS} seconds`,
-    SAME_IN_NGINX,
-  );
-  return MAX_TIMEOUT_SECONDS;
-}
 
 export function parseNginxProtocol(value: string, context: ParseContext): string | undefined {
   return NGINX_PROTOCOLS[parseChoice(value.toUpperCase(), context, Object.keys(NGINX_PROTOCOLS))];

@@ -1,12 +1,12 @@
 import type { Annotation, ParseContext, SettingsOf } from '../../values/annotation.js';
 import { parseCount } from '../../values/basic.js';
+import { secondsOf } from '../../values/durations.js';
 import { parseServerName } from '../../values/upstream.js';
 
 const SECONDS = 'a whole number of seconds from 1s to 3600s';
 
 function parseSeconds(value: string, context: ParseContext): number {
-  const seconds = Number(/^([1-9]\d*)s$/.exec(value)?.[1]);
-  return seconds <= 3600 ? seconds : context.reject('is not a number of seconds in the allowed range');
+  return secondsOf(value, 1, 3600) ?? context.reject('is not a number of seconds in the allowed range');
 }
 
 function parseProbePath(value: string, context: ParseContext): string {

@@ -1,6 +1,7 @@
 // Parses the options of external authentication, for annotations and for the operator's settings.
 import { FRAMING_HEADERS } from '../../backend/trusted-headers.js';
 import type { ParseContext } from '../../values/annotation.js';
+import { secondsOf } from '../../values/durations.js';
 
 type Context = Pick<ParseContext, 'reject'>;
 
@@ -40,6 +41,5 @@ export function parseParameterName(value: string, context: Context): string {
 }
 
 export function parseTimeoutSeconds(value: string, context: Context): number {
-  const seconds = Number(/^([1-9]\d?)s$/.exec(value)?.[1]);
-  return seconds <= MAX_TIMEOUT_SECONDS ? seconds : context.reject('is not a duration in the allowed range');
+  return secondsOf(value, 1, MAX_TIMEOUT_SECONDS) ?? context.reject('is not a duration in the allowed range');
 }

@@ -3,6 +3,7 @@ import { ALWAYS_READ } from '../../backend/trusted-headers.js';
 import { isName } from '../../common/fields.js';
 import type { Annotation, ParseContext, SettingsOf } from '../../values/annotation.js';
 import { BOOLEAN, parseBoolean } from '../../values/basic.js';
+import { secondsOf } from '../../values/durations.js';
 import { isHeaderName, isManagedHeader } from '../external-auth/values.js';
 import { parseClaims } from './claims.js';
 import type { ClaimHeader } from './model.js';
@@ -132,6 +133,5 @@ function parseClaimHeaders(value: string, context: ParseContext): ClaimHeader[] 
 }
 
 function parseTolerance(value: string, context: ParseContext): number {
-  const seconds = Number(/^(\d{1,3})s$/.exec(value)?.[1]);
-  return seconds <= MAX_TOLERANCE_SECONDS ? seconds : context.reject('is not a duration in the allowed range');
+  return secondsOf(value, 0, MAX_TOLERANCE_SECONDS) ?? context.reject('is not a duration in the allowed range');
 }

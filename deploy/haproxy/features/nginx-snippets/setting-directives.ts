@@ -2,7 +2,8 @@
 import { quote } from '../../common/fields.js';
 import { SAME_IN_NGINX } from '../../common/instance.js';
 import type { ParseContext } from '../../values/annotation.js';
-import { parseOnOff, parseServerName, parseTimeoutSeconds } from '../../values/upstream.js';
+import { parseTimeoutSeconds } from '../../values/durations.js';
+import { parseOnOff, parseServerName } from '../../values/upstream.js';
 import type { SnippetSettings } from './model.js';
 
 /** ingress-nginx writes these into every location. So they have no effect in the server, and are an error in a location. */

@@ -1,10 +1,9 @@
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
-import { parseTimeout } from '../../values/basic.js';
+import { parseTimeout, parseTimeoutSeconds } from '../../values/durations.js';
 import type { MigratedIngress } from '../../values/migration.js';
-import { parseTimeoutSeconds } from '../../values/upstream.js';
 
 const SECONDS = 'a positive whole number of seconds';
-const DURATION = 'a whole number with the unit us, ms, s, m, h or d';
+const DURATION = 'a whole number with the unit us, ms, s, m, h or d, or several of them as in 1m30s';
 
 export const ANNOTATIONS = {
   timeoutServer: {

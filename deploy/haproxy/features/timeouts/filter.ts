@@ -3,11 +3,11 @@ import { fail } from 'rendergate';
 import { parseMapping } from '../../common/fields.js';
 import type { HttpTimeouts } from '../../common/gateway-api.js';
 import type { Optional } from '../../common/kubernetes.js';
+import { millisecondsOf } from '../../values/durations.js';
 
 /** In milliseconds. */
 export type RuleTimeouts = { request: number | undefined; backendRequest: number | undefined };
 
-const UNITS: Record<string, number> = { h: 3600000, m: 60000, s: 1000, ms: 1 };
 /** Stands for no timeout. HAProxy's timers hold 2^31 milliseconds, a little over 24 days. */
 export const MAX_TIMEOUT = 24 * 24 * 3600000;
 
@@ -34,6 +34,5 @@ export function readDuration(value: unknown, field: string): number | undefined 
       fix: 'use a value such as 500ms or 1m30s, or 0s for no timeout',
     });
   }
-  const parts = [...value.matchAll(/(\d+)(\D+)/g)];
-  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS[unit] ?? 0), 0);
+  return millisecondsOf(value);
 }

@@ -1,5 +1,6 @@
 // Retries, and the time that all attempts of a request may take.
 import type { ExtraContext } from '../../common/settings.js';
+import { millisecondsOf } from '../../values/durations.js';
 
 export interface Retries {
   /** The attempts after the first one. */
@@ -15,16 +16,8 @@ export interface Deadline {
   cancelsAttempt: boolean;
 }
 
-const UNITS: Record<string, number> = { us: 0.001, ms: 1, s: 1000, m: 60000, h: 3600000, d: 86400000 };
-
 /** In the name of a route's backend, it precedes the milliseconds for which a gRPC client may be silent. */
 export const IDLE_MARKER = ':idle:';
-
-/** Undefined unless the value is one of HAProxy's durations. */
-export function millisecondsOf(duration: unknown): number | undefined {
-  const [, count, unit = 'ms'] = /^(\d+)(us|ms|s|m|h|d)?$/.exec(String(duration)) ?? [];
-  return count === undefined ? undefined : Number(count) * (UNITS[unit] ?? 1);
-}
 
 /** The values of `defaults common`, with the operator's changes. Timeouts are in milliseconds. */
 export function proxyDefaults({ defaults = {} }: ExtraContext): { retries: number; connect: number; queue: number } {
