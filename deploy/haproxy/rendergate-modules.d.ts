@@ -72,6 +72,11 @@ declare module 'rendergate' {
     readonly fix?: string;
   }
 
+  interface Rejection extends FailDetails {
+    readonly field: string;
+    readonly reason: string;
+  }
+
   /** Declares what the source object serves (effect declareTraffic). See docs/reference/traffic.md. */
   interface Traffic {
     listener(record: TrafficListener): void;
@@ -215,10 +220,11 @@ declare module 'rendergate' {
     readonly given?: string | number | boolean;
     readonly expected?: string;
     readonly fix?: string;
+    readonly also?: readonly Fault[];
   }
 
   /** Ends this instance with a fault of its source object; `field` is the path in it, such as `spec.rules[0].host`. */
-  function fail(field: string, reason: string, details?: FailDetails): never;
+  function fail(field: string, reason: string, details?: FailDetails & { also?: readonly Rejection[] }): never;
   /** One word for a place where HAProxy evaluates log-format: `%` is doubled. */
   function fmt(value: string | number | boolean): SafeText;
   /** Raw configuration lines that passed the allow-list; otherwise the instance fails, naming `field`. */

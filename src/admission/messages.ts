@@ -11,6 +11,9 @@ const MAX_WARNING = 360;
 const MAX_WARNINGS = 20;
 /** One screen of a terminal. */
 const MAX_MESSAGE = 1_800;
+/** Each further bad annotation gets a line beyond that screen. */
+const MAX_ANNOTATIONS = 20;
+const MAX_ANNOTATION_LINE = 500;
 
 /** One printable line of limited length. */
 export function warningLine(text: string): string {
@@ -46,17 +49,40 @@ export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFau
   if (first === undefined) return message([`${reviewed.label}: the checker refuses the configuration`, EFFECT]);
   const elsewhere = isElsewhere(reviewed, first);
   const subject = first.field === undefined ? '' : ` ${first.field}:`;
-  return message([
+  const template = first.isShippedRule ? undefined : first.template;
+  const further = faults.slice(1);
+  const annotations = further.filter((fault) => isOwnAnnotation(reviewed, fault));
+  const rest = further.filter((fault) => !isOwnAnnotation(reviewed, fault));
+  const main = message([
     `${reviewed.label}:${elsewhere ? ` breaks ${titleOf(first, reviewed)}:` : ''}${subject} ${causeOf(first)}`,
     first.value === undefined ? undefined : `value:  ${first.value}`,
     first.expected === undefined ? undefined : `expected: ${first.expected}`,
     first.rendered === undefined ? undefined : `line:   ${first.rendered.slice(0, 160)}`,
-    first.template === undefined ? undefined : `from:   template ${first.template.name}, ${placeOf(first.template)}`,
+    template === undefined ? undefined : `from:   template ${template.name}, ${placeOf(template)}`,
     first.excerpt,
-    ...others(reviewed, faults.slice(1)),
+    ...others(reviewed, rest),
     EFFECT,
     `fix:    ${fixOf(reviewed, first)}`,
   ]);
+  const lines = annotations.map((fault) => annotationLine(reviewed, fault));
+  const unsaid = lines.filter((line) => line !== annotationLine(reviewed, first));
+  return [main, ...atMost(MAX_ANNOTATIONS, unsaid)].join('\n');
+}
+
+function isOwnAnnotation(reviewed: ReviewedChange, fault: TracedFault): boolean {
+  return !isElsewhere(reviewed, fault) && fault.field?.startsWith('metadata.annotations') === true;
+}
+
+function annotationLine(reviewed: ReviewedChange, fault: TracedFault): string {
+  const value = fault.value === undefined ? '' : ` (value: ${fault.value})`;
+  const text = `${fault.field ?? ''}: ${truncate(causeOf(fault), 200)}${value}; ${fixOf(reviewed, fault)}`;
+  return `also:   ${truncate(clean(text).replace(/\s+/g, ' '), MAX_ANNOTATION_LINE)}`;
+}
+
+/** The first distinct lines, and the number of the others. */
+function atMost(count: number, all: readonly string[]): string[] {
+  const lines = [...new Set(all)];
+  return lines.length > count ? [...lines.slice(0, count), `and ${lines.length - count} more`] : lines;
 }
 
 function isElsewhere(reviewed: ReviewedChange, fault: TracedFault): boolean {
@@ -81,14 +107,10 @@ function causeOf(fault: TracedFault): string {
 }
 
 function others(reviewed: ReviewedChange, faults: readonly TracedFault[]): string[] {
-  const lines = [
-    ...new Set(
-      faults.map((fault) =>
-        `also:   ${titleOf(fault, reviewed)} ${fault.field ?? ''} ${causeOf(fault)}`.replace(/ +/g, ' ').slice(0, 200),
-      ),
-    ),
-  ];
-  return lines.length > 3 ? [...lines.slice(0, 3), `and ${lines.length - 3} more`] : lines;
+  const lines = faults.map((fault) =>
+    `also:   ${titleOf(fault, reviewed)} ${fault.field ?? ''} ${causeOf(fault)}`.replace(/ +/g, ' ').slice(0, 200),
+  );
+  return atMost(3, lines);
 }
 
 function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {

@@ -35,6 +35,8 @@ export interface FailOptions {
   readonly value?: unknown;
   readonly expected?: string | undefined;
   readonly fix?: string | undefined;
+  /** Further fields that are rejected at once. */
+  readonly also?: readonly (FailOptions & { readonly field: string; readonly reason: string })[] | undefined;
 }
 
 /** A field that a template rejects on purpose. Its author needs the value and the fix, not the template's code. */
@@ -43,13 +45,19 @@ export class FieldFault extends TemplateFault {
   readonly given: string | number | boolean | undefined;
   readonly expected: string | undefined;
   readonly fix: string | undefined;
+  declare readonly also: readonly FieldFault[];
 
   /** Converts the options here, so that no template code runs after the instance has ended. */
-  constructor(field: string, reason: string, { value, expected, fix }: FailOptions = {}) {
+  constructor(field: string, reason: string, { value, expected, fix, also }: FailOptions = {}) {
     super(reason, field);
     this.given = isScalar(value) ? value : JSON.stringify(value ?? undefined);
     this.expected = expected ? String(expected) : undefined;
     this.fix = fix ? String(fix) : undefined;
+    const further = [...(also ?? [])].map(
+      (one) => new FieldFault(String(one.field), String(one.reason), { ...one, also: undefined }),
+    );
+    // A template that catches this fault must not be able to put anything else here.
+    Object.defineProperty(this, 'also', { value: Object.freeze(further) });
   }
 }
 

@@ -21,6 +21,11 @@ export function precompiledKey(syntax: Syntax, { name, text, language }: Templat
   return createHash('sha256').update(`${syntax}\0${language}\0${name}\0${text}`).digest('base64');
 }
 
+/** Whether this is a shipped template or module, unedited. It may be inherited, copied or inlined. */
+export function isShipped({ source, exports }: CompiledTemplate): boolean {
+  return precompiled(exports === undefined ? 'template' : 'module', source) !== undefined;
+}
+
 export function precompiled(syntax: Syntax, source: TemplateSource): CompiledTemplate | undefined {
   const file = source.file.includes(FROZEN) ? PRECOMPILED_FROZEN_FILE : PRECOMPILED_FILE;
   const entries = (loaded[file] ??= existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Entries) : {});

@@ -1,4 +1,4 @@
-import { fail, type Fault } from 'rendergate';
+import { fail, type Fault, type Rejection } from 'rendergate';
 import { hasControlCharacter } from '../common/fields.js';
 import { annotationPath, type Instance, LACKS_PREREQUISITE, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations } from '../common/kubernetes.js';
@@ -32,8 +32,7 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
   if (reportForeign(instance, unmatched.filter(isForeign))) settings.blocked = true;
 
   const { migrationReport } = instance.extraContext;
-  // An invalid value normally quarantines a stored Ingress, which would take its access rules out of force.
-  const failsClosed = settings.blocked || migrationReport || matches.some(({ row }) => row.access);
+  const rejections: Rejection[] = [];
   for (const { setting, row, key, overriddenBy } of matches) {
     if (overriddenBy) {
       if (annotations[key] === annotations[overriddenBy]) continue;
@@ -51,13 +50,34 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
       settings[setting] = parseAnnotation(instance, row, key);
       if (migrationReport && row.difference) reportDifference(instance, row, key);
     } catch (error) {
-      const { reason, given, expected = row.expected, fix = 'correct the value' } = error as Fault;
-      if (!failsClosed || reason === undefined) throw error;
-      rejectAccessRule(instance, annotationPath(key), reason, { value: given, expected, fix });
-      settings.blocked = true;
+      const { reason, given, expected = row.expected, fix = exampleFix(row) } = error as Fault;
+      if (reason === undefined) throw error;
+      rejections.push({ field: annotationPath(key), reason, value: given, expected, fix });
     }
   }
+  const [first, ...others] = rejections;
+  if (!first) return settings;
+
+  const also = [...others, ...foreseenRefusals(matches, settings)];
+  // An invalid value normally quarantines a stored Ingress, which would take its access rules out of force.
+  const failsClosed = settings.blocked || migrationReport || matches.some(({ row }) => row.access);
+  if (!failsClosed) fail(first.field, first.reason, { ...first, also });
+  for (const { field, reason, ...details } of [first, ...also]) rejectAccessRule(instance, field, reason, details);
+  settings.blocked = true;
   return settings;
+}
+
+/** HAProxy does not see an object that is rejected here, so its author would learn of these only in a second attempt. */
+function foreseenRefusals(matches: RowMatch[], settings: Record<string, unknown>): Rejection[] {
+  return matches.flatMap(({ setting, row, key, overriddenBy }) => {
+    const value = settings[setting];
+    const reason = value !== undefined && !overriddenBy && row.foreseeRefusal?.(value);
+    return reason ? { field: annotationPath(key), reason, value, expected: row.expected, fix: exampleFix(row) } : [];
+  });
+}
+
+function exampleFix({ example }: Annotation): string {
+  return `use a value such as '${example}', or remove the annotation`;
 }
 
 interface RowMatch {
@@ -112,14 +132,11 @@ function namesUnder(prefix: string, keys: string[]): Set<string> {
   return new Set(keys.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)));
 }
 
-function parseAnnotation(
-  instance: Instance,
-  { name, parse, multiline, expected, example }: Annotation,
-  key: string,
-): unknown {
+function parseAnnotation(instance: Instance, row: Annotation, key: string): unknown {
+  const { name, parse, multiline, expected } = row;
   const value: unknown = instance.item.metadata.annotations?.[key];
   const field = annotationPath(key);
-  const fix = `use a value such as '${example}', or remove the annotation`;
+  const fix = exampleFix(row);
   const context: ParseContext = {
     name,
     field,

@@ -20,10 +20,12 @@ export function attempt<T>(problems: RouteProblem[], read: () => T): T | undefin
   try {
     return read();
   } catch (error) {
-    const { field, reason, given, expected = '', fix = 'correct the value' } = error as Fault;
-    if (field === undefined) throw error;
-    const deny = { field, reason, value: given, expected, fix, ownChangesOnly: true };
-    problems.push({ field, reason: 'UnsupportedValue', message: `${reason}; ${fix}`, deny });
+    const fault = error as Fault;
+    for (const { field, reason, given, expected = '', fix = 'correct the value' } of [fault, ...(fault.also ?? [])]) {
+      if (field === undefined) throw error;
+      const deny = { field, reason, value: given, expected, fix, ownChangesOnly: true };
+      problems.push({ field, reason: 'UnsupportedValue', message: `${reason}; ${fix}`, deny });
+    }
     return undefined;
   }
 }

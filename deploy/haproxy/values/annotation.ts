@@ -9,6 +9,8 @@ export interface Annotation {
   /** Without the prefix. */
   name: string;
   parse: (value: string, context: ParseContext) => unknown;
+  /** For a value that `parse` leaves to HAProxy: why HAProxy will certainly refuse it. */
+  foreseeRefusal?: (parsed: unknown) => string | undefined;
   /** Pass the value to the parser untrimmed and with its line breaks. */
   multiline?: boolean;
   /** The form of a valid value, for denials and the reference page. */

@@ -35,6 +35,10 @@ export function parseTimeout(value: string, context: ParseContext): string {
   return Number.isInteger(seconds) ? `${seconds}s` : `${Math.ceil(milliseconds)}ms`;
 }
 
+export function timeoutRefusal(timeout: unknown): string | undefined {
+  return /^\d+(us|[smhd]|$)/.test(String(timeout)) ? undefined : 'is not a duration';
+}
+
 /** A bare number is seconds. ingress-nginx knows no other unit. */
 export function parseTimeoutSeconds(value: string, context: ParseContext): number {
   if (/^[1-9]\d*s?$/.test(value)) return limited(Number.parseInt(value, 10), context);

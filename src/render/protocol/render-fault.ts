@@ -1,11 +1,13 @@
 import type { InstanceId } from './keys.js';
 
-/** What `fail()` tells the object's author besides the reason. Each is one printable line. */
+/** What `fail()` tells the object's author besides the reason. Each text is one printable line. */
 export interface FaultDetails {
   /** The rejected value, ready to print: shortened, and quoted if it is a string. Never taken from a Secret. */
   readonly value?: string | undefined;
   readonly expected?: string | undefined;
   readonly fix?: string | undefined;
+  /** A shipped template has rejected the field on purpose, so its place is of no use to the author. */
+  readonly isShippedRule?: true | undefined;
 }
 
 /** Why an instance, or an output (then `instance` is undefined), could not be rendered. */

@@ -46,7 +46,7 @@ function withoutForeignValues(fault: TracedFault, session: RenderSession, review
 }
 
 export function tracedFault(session: RenderSession, fault: RenderFault): TracedFault {
-  const { instance, field, place, excerpt, reason, derivedBy, value, expected, fix } = fault;
+  const { instance, field, place, excerpt, reason, derivedBy, value, expected, fix, isShippedRule } = fault;
   return {
     id: faultId(fault),
     object: instance && blamedRef(session.context.plan, session, instance),
@@ -56,6 +56,7 @@ export function tracedFault(session: RenderSession, fault: RenderFault): TracedF
     value,
     expected,
     fix,
+    ...(isShippedRule && { isShippedRule }),
     template: place && { name: place.template, file: place.file, line: place.line, column: place.column },
     excerpt,
     rendered: undefined,

@@ -1,4 +1,5 @@
 import type { GraphSession, Reader } from '../../graph/session.js';
+import { FieldFault } from '../../template/faults.js';
 import { checkInstanceResources } from '../output/check-resources.js';
 import { deriverOf } from './derived-fields.js';
 import { stopOverLimit } from '../session/heap-limit.js';
@@ -112,7 +113,7 @@ export class InstanceRunner {
   }
 
   #fail(instance: PlannedInstance, error: unknown, faults: RenderFault[]): void {
-    const own = error instanceof RenderFailure ? error.faults : [this.#fault(instance, error)];
+    const own = error instanceof RenderFailure ? error.faults : this.#faults(instance, error);
     // A projection's fault names a matching object, so its key differs from the projection's own.
     for (const fault of own) {
       const key = fault.instance === undefined ? instance.key : instanceKey(fault.instance);
@@ -142,7 +143,7 @@ export class InstanceRunner {
     return result;
   }
 
-  #fault(instance: PlannedInstance, error: unknown): RenderFault {
+  #faults(instance: PlannedInstance, error: unknown): RenderFault[] {
     const { spec, subject } = instance;
     const { alias: source, namespace, name } = subject.ref;
     const compiled = this.context.host.throwerOf(error, spec.template);
@@ -151,12 +152,19 @@ export class InstanceRunner {
     const isOwn = !mayBePrivate(config, this.render.ownerReads(subject.ref));
     const item = itemOf(this.render, isOwn ? instance : { ...instance, wave: DERIVE_WAVE });
     const isPrivate = !isOwn || mayBePrivate(config, this.render.graph.failedReads);
-    const fault = faultOf(error, compiled, { component: spec.name, source, namespace, name }, item, isPrivate);
-    const isSeen = fault.field !== undefined && instance.wave !== DERIVE_WAVE;
-    const derivedBy = isSeen ? deriverOf(this.render, subject.ref, fault.field) : undefined;
     const isSecret = config.watchedResources.some(({ alias, kind }) => alias === source && kind === 'Secret');
-    const showsValue = !isSecret && (isOwn || derivedBy === undefined);
-    return { ...fault, value: showsValue ? fault.value : undefined, ...(derivedBy === undefined ? {} : { derivedBy }) };
+    const errors = error instanceof FieldFault ? [error, ...error.also] : [error];
+    return errors.map((one) => {
+      const fault = faultOf(one, compiled, { component: spec.name, source, namespace, name }, item, isPrivate);
+      const isSeen = fault.field !== undefined && instance.wave !== DERIVE_WAVE;
+      const derivedBy = isSeen ? deriverOf(this.render, subject.ref, fault.field) : undefined;
+      const showsValue = !isSecret && (isOwn || derivedBy === undefined);
+      return {
+        ...fault,
+        value: showsValue ? fault.value : undefined,
+        ...(derivedBy === undefined ? {} : { derivedBy }),
+      };
+    });
   }
 }
 

@@ -4,6 +4,7 @@ import { excerptOf } from '../../config/mistakes/excerpt.js';
 import { fieldSteps } from '../../util/field-path.js';
 import { fieldWithValue, findString } from '../../util/find-field.js';
 import { FieldFault, isScalar, shown, SizeFault, TemplateFault } from '../../template/faults.js';
+import { isShipped } from '../../template/precompiled.js';
 import type { FaultDetails, RenderFault } from '../protocol/render-fault.js';
 import { type InstanceId, objectLabel } from '../protocol/keys.js';
 import { largestField } from './largest-field.js';
@@ -44,7 +45,13 @@ export function faultOf(
 ): RenderFault {
   if (error instanceof FieldFault) {
     const fault = ofTemplateFault(error, compiled, instance, item, isPrivate);
-    return { ...fault, excerpt: undefined, ...detailsOf(error, item, isPrivate) };
+    const isShippedRule = compiled !== undefined && isShipped(compiled);
+    return {
+      ...fault,
+      excerpt: undefined,
+      ...detailsOf(error, item, isPrivate),
+      ...(isShippedRule && { isShippedRule }),
+    };
   }
   if (error instanceof SizeFault) {
     const fault = ofTemplateFault(error, compiled, instance, item, isPrivate);

@@ -1,5 +1,5 @@
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
-import { parseTimeout, parseTimeoutSeconds } from '../../values/durations.js';
+import { parseTimeout, parseTimeoutSeconds, timeoutRefusal } from '../../values/durations.js';
 import type { MigratedIngress } from '../../values/migration.js';
 
 const SECONDS = 'a positive whole number of seconds';
@@ -10,6 +10,7 @@ export const ANNOTATIONS = {
     name: 'timeout-server',
     appliesToRoutes: true,
     parse: parseTimeout,
+    foreseeRefusal: timeoutRefusal,
     expected: DURATION,
     description: 'Sets how long HAProxy waits for data from a server. A number without a unit means milliseconds.',
     example: '90s',
@@ -17,6 +18,7 @@ export const ANNOTATIONS = {
   timeoutConnect: {
     name: 'timeout-connect',
     parse: parseTimeout,
+    foreseeRefusal: timeoutRefusal,
     expected: DURATION,
     description: 'Sets how long HAProxy waits to connect to a server. A number without a unit means milliseconds.',
     example: '750ms',
