@@ -122,7 +122,7 @@ describe('spec.extends', () => {
 
   it('reports an unknown base, and nothing that follows from it', () => {
     expect(() => load(HEAD.replace('shipped-0.2', '../base'))).toThrow(
-      /^.*:4:12: spec.extends: .* expected one of shipped, shipped-0.1, shipped-0.2$/,
+      /^.*:4:12: spec.extends: .* expected one of shipped, shipped-current, shipped-0.1, shipped-0.2$/,
     );
   });
 

@@ -110,9 +110,9 @@ describe('a shipped setting that an own template reads', () => {
 });
 
 describe('an explicit release', () => {
-  it('is followed without a warning', () => {
+  it.each(['shipped-current', 'shipped-0.2'])('is followed without a warning: %s', (name) => {
     const frozen = load({ extends: 'shipped-0.1' });
-    const current = load({ extends: 'shipped-0.2', components: { hosts: { template: '' } } });
+    const current = load({ extends: name, components: { hosts: { template: '' } } });
     expect([frozen, current].map((config) => [isFrozen(config), config.warnings])).toEqual([
       [true, undefined],
       [false, undefined],

@@ -42,7 +42,8 @@ export function baseOf(own: Source, check: CheckTemplate): Base | undefined {
     throw sortedError(diagnostics.list);
   }
   const shipped = currentBase(check);
-  if (name === CURRENT || (name === SHIPPED && !hasParts(root))) return shipped;
+  const mayBeFrozen = name === FROZEN || (name === SHIPPED && hasParts(root));
+  if (!mayBeFrozen) return shipped;
 
   const { text, read } = readFrozen();
   const parts = readSource(text, FROZEN_FILE, read, check);

@@ -7,7 +7,7 @@ import type { ReadTemplate } from '../code/templates.js';
 
 /** The values of `spec.extends` that choose a release's internal parts. */
 export const FROZEN = 'shipped-0.1';
-export const CURRENT = 'shipped-0.2';
+export const CURRENT = 'shipped-current';
 
 export const FROZEN_DIRECTORY = 'deploy/frozen';
 export const FROZEN_FILE = join(packageRoot(), FROZEN_DIRECTORY, `${FROZEN}.yaml`);

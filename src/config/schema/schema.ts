@@ -277,7 +277,7 @@ export const jsonMapping = z.custom<{ readonly [key: string]: Json }>().superRef
 
 /** The value of `spec.extends` that names the configuration in the package. */
 export const SHIPPED = 'shipped';
-export const EXTENDABLE = [SHIPPED, 'shipped-0.1', 'shipped-0.2'] as const;
+export const EXTENDABLE = [SHIPPED, 'shipped-current', 'shipped-0.1', 'shipped-0.2'] as const;
 
 /** Sections of `spec` whose entries an extending document adds, changes or removes by name. */
 export const NAMED_SECTIONS: readonly string[] = [
@@ -294,7 +294,7 @@ const spec = z.strictObject({
     .enum(EXTENDABLE)
     .optional()
     .describe(
-      'Inherit the shipped configuration. The other fields override it. shipped-0.1 and shipped-0.2 choose the release whose internal parts are replaced or used.',
+      'Inherit the shipped configuration. The other fields override it. shipped-current and shipped-0.1 choose the release whose internal parts are replaced or used. shipped-0.2 is an alias of shipped-current.',
     ),
   watchedResources: z.record(alias, watchedResource),
   controllerResources: orEmpty(z.record(alias, controllerResource).default({})),
