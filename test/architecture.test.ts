@@ -49,6 +49,8 @@ it('lets only the listed modules know the shipped templates', () => {
     'config/extends/frozen-settings.ts',
     'config/extends/inherited-spec.ts',
     'config/extends/internal-uses.ts',
+    'config/extends/newer-settings.ts',
+    'config/extends/taken-names.ts',
     'config/settings/check-settings.ts',
     'config/settings/http-settings.ts',
     'dataplane/follow/without-pod-addresses.ts',

@@ -42,6 +42,9 @@ export const SETTING_WATCHES: Readonly<Record<string, string>> = { gateway: GATE
 /** The snippets that keep their name and arguments from release to release. */
 export const EXTENSION_POINTS: readonly string[] = ['extra-global', 'extra-frontend', 'extra-backend'];
 
+/** The components whose names the templates write, to blame an instance for a takeover. */
+export const SELF_NAMING_COMPONENTS: readonly string[] = ['host-claims'];
+
 /** The keys of `extraContext` that release 0.1 read. Any other was free for a configuration's own templates. */
 export const FROZEN_SETTINGS: readonly string[] = [
   ...['bind', 'configBackend', 'controller', 'defaultCertificate', 'defaults', 'deferClientCertificateErrors'],

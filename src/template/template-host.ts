@@ -1,5 +1,11 @@
 import { controllerName, isController } from '../config/resources/controller-resources.js';
-import type { RenderConfig, SnippetSpec, TemplateSource, WatchedResource } from '../config/render-config.js';
+import {
+  displacedName,
+  type RenderConfig,
+  type SnippetSpec,
+  type TemplateSource,
+  type WatchedResource,
+} from '../config/render-config.js';
 import { BOUND_GLOBALS } from './allowed-globals.js';
 import { type CompiledTemplate, type CompiledTemplates, placeInStack, type TemplateTag } from './compiled-template.js';
 import type { TemplateCompartment } from './compartment.js';
@@ -269,7 +275,8 @@ export class TemplateHost {
 
   /** Sees what its caller sees, and `args`. Writes nothing while an optional resource that it requires is missing. */
   #snippet(name: string, args: unknown, kind: TemplateKind): SafeText {
-    const snippet = this.#snippets.get(name);
+    const displaced = this.#running?.inherited ? this.#snippets.get(displacedName(name)) : undefined;
+    const snippet = displaced ?? this.#snippets.get(name);
     if (snippet === undefined) throw new TemplateFault(`there is no snippet called ${shown(name)}`);
     if (!snippet.requires.every((alias) => this.#now.isPresent(alias))) return safeText('');
     const caller = this.#running;

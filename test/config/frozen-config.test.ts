@@ -109,6 +109,29 @@ describe('a shipped setting that an own template reads', () => {
   });
 });
 
+describe('a copy of a current template', () => {
+  const { snippets, components, outputs } = load({});
+  const textsOf = (parts) => Object.fromEntries(parts.map(({ name, template }) => [name, { template: template.text }]));
+  const files = textsOf(outputs.flatMap(({ name, content }) => ('template' in content ? { name, ...content } : [])));
+  const edited = { 'haproxy.cfg': { template: `${files['haproxy.cfg'].template}# mine\n` } };
+
+  it.each([
+    ['snippets', { snippets: textsOf(snippets) }],
+    ['components', { components: textsOf(components) }],
+    ['an edited haproxy.cfg', { outputs: edited }],
+    ['it and a snippet that it renders', { outputs: edited, snippets: { 'lua-global': { template: '' } } }],
+  ])('overrides the current one: %s', (_name, spec) => {
+    const config = load(spec);
+    expect([isFrozen(config), config.snippets.length]).toEqual([false, snippets.length]);
+  });
+
+  it('does not vouch for another part, which may be written for 0.1', () => {
+    expect(() => load({ outputs: edited, snippets: { 'backend-auth': { template: '' } } })).toThrow(
+      'because spec.snippets.backend-auth overrides a shipped part',
+    );
+  });
+});
+
 describe('an explicit release', () => {
   it.each(['shipped-current', 'shipped-0.2'])('is followed without a warning: %s', (name) => {
     const frozen = load({ extends: 'shipped-0.1' });
@@ -180,7 +203,8 @@ describe('a part that only the current release has', () => {
   const current = { spec: { snippets: { timeouts: {}, 'extra-global': {} }, modules: { 'ingress/plan': {} } } };
   const usesOf = (spec) => {
     const templates = new Templates(undefined, undefined, compileMistakes, undefined);
-    const uses = internalUses({ spec }, templates, { frozen: {}, current });
+    const source = (root) => ({ root, templates, diagnostics: undefined });
+    const uses = internalUses(source({ spec }), { frozen: source({}), current: source(current) });
     return [uses.frozen.map(describeUse), uses.current.map(describeUse)];
   };
   const snippet = (name) => ({ snippets: { [name]: { template: '' } } });
@@ -192,13 +216,6 @@ describe('a part that only the current release has', () => {
         'spec.snippets.extra-global overrides a shipped part',
         'spec.outputs.mine imports the shipped module "ingress/plan"',
       ],
-    ]);
-  });
-
-  it("is not replaced by a document's own snippet of that name", () => {
-    expect(usesOf({ ...snippet('timeouts'), ...output("<%~ snippet('timeouts') %>") })).toEqual([
-      ['spec.snippets.timeouts has the name of a newer shipped part'],
-      [],
     ]);
   });
 

@@ -65,6 +65,7 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['edge', ['own-main-file']],
     ['edge', ['own-routes']],
     ['edge', ['own-kinds']],
+    ['edge', ['taken-name']],
     ['edge', ['operators', 'gateways', 'services']],
     ['edge', ['watch-namespaces']],
     ['edge', ['autoscaled']],

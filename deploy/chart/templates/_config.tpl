@@ -85,6 +85,13 @@ rendergate.yaml: |
 {{- $spec := toJson .Shipped.spec | fromJson }}
 {{- $own := include "rendergate.overrides" . | fromJson }}
 {{- $watches := $own.watchedResources | default dict }}
+{{- /* A newer shipped component gives way to an own one of its name, as in src/config/extends/taken-names.ts. */}}
+{{- range $name, $entry := $own.components }}
+  {{- if and (eq $own.extends "shipped") ($entry).group (hasKey $spec.components $name) (not (has $name $.Shipped.frozenComponents)) }}
+    {{- $_ := set $spec.components (print $name "--shipped") (get $spec.components $name) }}
+    {{- $_ = unset $spec.components $name }}
+  {{- end }}
+{{- end }}
 {{- range $alias := .Shipped.replaceableWatches }}
   {{- $kind := (get $spec.watchedResources $alias).kind }}
   {{- range $name, $watch := $watches }}

@@ -98,12 +98,19 @@ export class Templates {
   }
 
   /** For an entry that is not validated yet. It reports no mistake. */
-  referencesOf(use: TemplateUse, entry: unknown): References {
+  textOf(use: TemplateUse, entry: unknown): string | undefined {
     const [inline, file] = sourceFields(use).map((field) => ownValue(entry, field));
     const compressed = ownValue(entry, 'compressedCode');
     const code = typeof compressed === 'string' ? ownValue(this.#decompressor.read(compressed), 'text') : inline;
     const text = typeof file === 'string' ? ownValue(this.read?.(file), 'text') : code;
-    if (typeof text !== 'string') return NO_REFERENCES;
+    return typeof text === 'string' ? text : undefined;
+  }
+
+  /** What the text of such an entry names. */
+  referencesOf(use: TemplateUse, entry: unknown): References {
+    const text = this.textOf(use, entry);
+    if (text === undefined) return NO_REFERENCES;
+    const file = ownValue(entry, sourceFields(use)[1]);
     const source = {
       name: use.name,
       text,

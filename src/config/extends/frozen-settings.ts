@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CURRENT } from './frozen-config.js';
-import { settingsReadBy } from './internal-uses.js';
 import { merge } from './merge.js';
 import { newerSettings } from './newer-settings.js';
+import { partsOf, settingsRead } from './parts.js';
 import { ownValue, valueAt } from '../schema/schema-issues.js';
 import type { Source } from '../source/source-document.js';
 import { IGNORABLE_SETTINGS, UNPROTECTIVE_SETTINGS } from '../shipped-contract.js';
@@ -13,11 +13,12 @@ import { IGNORABLE_SETTINGS, UNPROTECTIVE_SETTINGS } from '../shipped-contract.j
  * Adds a diagnostic for each that is refused. `cause` says why the frozen templates are extended.
  */
 export function checkFrozenSettings(
-  { root, templates, diagnostics }: Source,
+  own: Source,
   current: unknown,
   cause: string,
 ): { readonly refused: readonly string[]; readonly warnings: readonly string[] } {
-  const read = settingsReadBy(root, templates);
+  const { root, diagnostics } = own;
+  const read = settingsRead(partsOf(own));
   const ignored = newerSettings(root, current, read)
     .filter(({ key, isOwn }) => !isOwn && !(read.has(key) && UNPROTECTIVE_SETTINGS.includes(key)))
     .filter(({ key, value }) => asksForFeature(value, valueAt(current, ['spec', 'extraContext', key])))

@@ -1,12 +1,11 @@
 import { fieldName, type FieldPath } from '../mistakes/diagnostics.js';
 import { PART_SECTIONS } from './frozen-config.js';
 import { newerSettings } from './newer-settings.js';
-import { entriesOf, listAt, ownValue, valueAt } from '../schema/schema-issues.js';
+import { groupsOf, hasPart, type Part, partsOf, type Section, sectionOf, settingsRead, templateIn } from './parts.js';
+import { listAt, ownValue, valueAt } from '../schema/schema-issues.js';
 import { shown } from '../schema/schema.js';
-import type { References, Templates } from '../code/templates.js';
 import { EXTENSION_POINTS } from '../shipped-contract.js';
-
-type Section = (typeof PART_SECTIONS)[number];
+import type { Source } from '../source/source-document.js';
 
 /** A field of an extending document, and what it does with a shipped part. */
 export interface Use {
@@ -18,14 +17,15 @@ export interface Use {
 export interface InternalUses {
   readonly frozen: Use[];
   readonly current: Use[];
+  /** The document's own parts whose names shipped parts have taken since release 0.1. They need neither release. */
+  readonly taken: Part[];
 }
 
-interface Part {
-  readonly section: Section;
-  readonly name: string;
-  readonly entry: unknown;
-  readonly references: References;
-}
+type Release = 'frozen' | 'current';
+type Bases = Readonly<Record<Release, Source>>;
+
+/** A use, and whether each release has what it uses. */
+type Need = Use & Readonly<Record<Release, boolean>>;
 
 export function describeUse({ path, what }: Use): string {
   return `${fieldName(path)} ${what}`;
@@ -37,51 +37,94 @@ export function hasParts(document: unknown): boolean {
 }
 
 /** Compares an extending document with the two that it may extend. None of them is validated yet. */
-export function internalUses(
-  own: unknown,
-  templates: Templates,
-  bases: Readonly<Record<keyof InternalUses, unknown>>,
-): InternalUses {
-  const uses: InternalUses = { frozen: [], current: [] };
-  const baseOf = (section: Section, name: string): keyof InternalUses | undefined =>
-    (['frozen', 'current'] as const).find((base) => valueAt(bases[base], ['spec', section, name]) !== undefined);
-  const refer = (path: FieldPath, verb: string, section: Section, name: string): void => {
-    const base = valueAt(own, ['spec', section, name]) === undefined ? baseOf(section, name) : undefined;
-    if (base !== undefined) uses[base].push({ path, what: `${verb} ${shown(name)}` });
-  };
-  const groups = new Set(sectionOf(bases.frozen, 'components').map(([, entry]) => ownValue(entry, 'group')));
-  const parts = partsOf(own, templates);
-  const rendered = new Set(parts.flatMap(({ references }) => references.snippets));
+export function internalUses(own: Source, bases: Bases): InternalUses {
+  const parts = partsOf(own);
+  const fitting = parts.filter((part) => fitsCurrent(part, own, bases));
+  // A copy of a current template renders shipped snippets, which the document may override too.
+  const copies = fitting.filter(({ section, name }) => hasPart(bases.current.root, section, name));
+  const rendered = new Set(parts.flatMap((part) => (copies.includes(part) ? [] : part.references.snippets)));
+  const added = parts.filter((part) => isNewer(bases, part.section, part.name) && standsAlone(part, rendered));
 
-  for (const part of parts) {
-    const { section, name, entry, references } = part;
-    const path = ['spec', section, name];
-    const base = baseOf(section, name);
-    // Release 0.1 let a document have a part of its own under a name that a shipped part has taken since.
-    const isOwn = section === 'snippets' ? rendered.has(name) : (ownValue(entry, 'group') ?? ownValue(entry, 'kind'));
-    if (base === 'current' && isOwn) {
-      if (!EXTENSION_POINTS.includes(name)) uses.frozen.push({ path, what: 'has the name of a newer shipped part' });
-    } else if (base !== undefined) {
-      uses[base].push({ path, what: `${entry === null ? 'removes' : 'overrides'} a shipped part` });
-    }
-    for (const module of references.modules) refer(path, 'imports the shipped module', 'modules', module);
-    for (const snippet of references.snippets) {
-      if (snippet === undefined) uses.frozen.push({ path, what: 'renders a snippet whose name is computed' });
-      else refer(path, 'renders the shipped snippet', 'snippets', snippet);
-    }
-    for (const group of cellGroupsOf(part)) {
-      if (group === undefined) uses.frozen.push({ path, what: 'reads the cells of a group whose name is computed' });
-      else if (groups.has(group))
-        uses.frozen.push({ path, what: `uses the cells of the shipped group ${shown(group)}` });
-    }
-  }
-  for (const [path, module] of fallbacksOf(own)) {
+  const needs = parts.flatMap((part) => {
+    const all = [...(added.includes(part) ? [] : [overrideNeed(part, bases)]), ...codeNeeds(part, own, bases)];
+    return fitting.includes(part) ? all.filter(({ frozen, current }) => frozen !== current) : all;
+  });
+  needs.push(...fallbackNeeds(own, bases));
+
+  // Where both releases have a name, its arguments and cells can differ, and a configuration of 0.1 needs the old ones.
+  const frozen: Use[] = needs.filter((need) => need.frozen);
+  const current = needs.filter((need) => need.current && !need.frozen);
+  if (current.length === 0) frozen.push(...ownSettings(own.root, parts, bases.current.root));
+  return { frozen, current, taken: added.filter(({ name }) => !EXTENSION_POINTS.includes(name)) };
+}
+
+function releasesWith({ frozen, current }: Bases, section: Section, name: string): Record<Release, boolean> {
+  return { frozen: hasPart(frozen.root, section, name), current: hasPart(current.root, section, name) };
+}
+
+function isNewer(bases: Bases, section: Section, name: string): boolean {
+  const { frozen, current } = releasesWith(bases, section, name);
+  return current && !frozen;
+}
+
+/** Whether the part would be complete and in use without a shipped one of its name. */
+function standsAlone({ section, name, entry }: Part, rendered: ReadonlySet<unknown>): boolean {
+  if (section === 'snippets') return entry !== null && rendered.has(name);
+  return Boolean(ownValue(entry, section === 'components' ? 'group' : 'kind'));
+}
+
+/** Whether the part is a copy of the current one, or uses internals that only the current release has. */
+function fitsCurrent(part: Part, own: Source, bases: Bases): boolean {
+  const isNewerInternal = (section: Section, name = ''): boolean =>
+    isNewer(bases, section, name) && !hasPart(own.root, section, name) && !EXTENSION_POINTS.includes(name);
+  const { modules, snippets } = part.references;
+  if (modules.some((name) => isNewerInternal('modules', name))) return true;
+  if (snippets.some((name) => isNewerInternal('snippets', name))) return true;
+  const shipped = templateIn(bases.current, part);
+  return shipped !== undefined && shipped === templateIn(own, part);
+}
+
+function overrideNeed({ section, name, entry }: Part, bases: Bases): Need {
+  const what = `${entry === null ? 'removes' : 'overrides'} a shipped part`;
+  return { path: ['spec', section, name], what, ...releasesWith(bases, section, name) };
+}
+
+function codeNeeds(part: Part, own: Source, bases: Bases): Need[] {
+  const path = ['spec', part.section, part.name];
+  const named = (verb: string, section: Section, name: string): Need[] =>
+    hasPart(own.root, section, name)
+      ? []
+      : [{ path, what: `${verb} ${shown(name)}`, ...releasesWith(bases, section, name) }];
+  const computed = (what: string): Need[] => [
+    { path, what: `${what} whose name is computed`, frozen: true, current: true },
+  ];
+  const cells = (group: unknown): Need[] => {
+    if (!groupsOf(bases.frozen.root).has(group)) return [];
+    const what = `uses the cells of the shipped group ${shown(group)}`;
+    return [{ path, what, frozen: true, current: groupsOf(bases.current.root).has(group) }];
+  };
+  const { modules, snippets } = part.references;
+  return [
+    ...modules.flatMap((name) => named('imports the shipped module', 'modules', name)),
+    ...snippets.flatMap((name) =>
+      name === undefined ? computed('renders a snippet') : named('renders the shipped snippet', 'snippets', name),
+    ),
+    ...cellGroupsOf(part).flatMap((group) =>
+      group === undefined ? computed('reads the cells of a group') : cells(group),
+    ),
+  ];
+}
+
+function fallbackNeeds(own: Source, bases: Bases): Need[] {
+  return fallbacksOf(own.root).flatMap(([path, module]) => {
     // Without a module of its own, the field names a function of the inherited one.
-    if (typeof module === 'string') refer(path, 'names the shipped module', 'modules', module);
-    else if (valueAt(bases.frozen, path)) uses.frozen.push({ path, what: 'names a function of a shipped module' });
-  }
-  if (uses.current.length === 0) uses.frozen.push(...ownSettings(own, parts, bases.current));
-  return uses;
+    if (typeof module !== 'string') {
+      const frozen = Boolean(valueAt(bases.frozen.root, path));
+      return { path, what: 'names a function of a shipped module', frozen, current: false };
+    }
+    if (hasPart(own.root, 'modules', module)) return [];
+    return { path, what: `names the shipped module ${shown(module)}`, ...releasesWith(bases, 'modules', module) };
+  });
 }
 
 /**
@@ -94,30 +137,6 @@ function ownSettings(own: unknown, parts: readonly Part[], current: unknown): Us
   if (!newer.every(({ key }) => read.has(key))) return [];
   const what = 'is read by your templates, and has the name of a newer shipped setting but not its form';
   return newer.filter(({ isOwn }) => isOwn).map(({ key }) => ({ path: ['spec', 'extraContext', key], what }));
-}
-
-/** The keys of `extraContext` that a document's own parts read. */
-export function settingsReadBy(document: unknown, templates: Templates): ReadonlySet<string> {
-  return settingsRead(partsOf(document, templates));
-}
-
-function settingsRead(parts: readonly Part[]): ReadonlySet<string> {
-  return new Set(parts.flatMap(({ references }) => references.settings));
-}
-
-function sectionOf(document: unknown, section: string): [string, unknown][] {
-  return entriesOf(valueAt(document, ['spec', section]));
-}
-
-function partsOf(document: unknown, templates: Templates): Part[] {
-  return PART_SECTIONS.flatMap((section) =>
-    sectionOf(document, section).flatMap(([name, entry]) => {
-      const kind = section === 'modules' ? 'module' : undefined;
-      const own = templates.referencesOf({ name, ...(kind && { kind }) }, entry);
-      const { modules } = templates.referencesOf({ name }, ownValue(entry, 'bindings'));
-      return { section, name, entry, references: { ...own, modules: [...own.modules, ...modules] } };
-    }),
-  );
 }
 
 /** The groups whose cells a part reads or writes. A component has to declare them, so its code does not matter. */

@@ -1,0 +1,3 @@
+config:
+  components:
+    listener-index: { source: services, group: mine, template: "", effects: [recordEvent] }
