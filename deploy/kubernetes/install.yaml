@@ -89,9 +89,10 @@ spec:
               x-kubernetes-preserve-unknown-fields: true
               properties:
                 extends:
-                  description: Inherit the shipped configuration. The other fields override it. shipped-0.1 and shipped-0.2 choose the release whose internal parts are replaced or used.
+                  description: Inherit the shipped configuration. The other fields override it. shipped-current and shipped-0.1 choose the release whose internal parts are replaced or used. shipped-0.2 is an alias of shipped-current.
                   enum:
                     - shipped
+                    - shipped-current
                     - shipped-0.1
                     - shipped-0.2
                   type: string

@@ -2019,6 +2019,27 @@ clusterScopedKinds:
   - RuntimeClass
   - StorageClass
   - ValidatingWebhookConfiguration
+frozenComponents:
+  - ingress
+  - hosts
+  - paths
+  - regex
+  - canary
+  - backends
+  - crt-list
+  - certificates
+  - gateway-class
+  - gateway
+  - gateway-plan
+  - gateway-sockets
+  - gateway-service
+  - gateway-status
+  - httproute
+  - httproute-backends
+  - gateway-listener-map
+  - httproute-index
+  - httproute-patterns
+  - foreign-policy-targets
 limitedWatches:
   - ingresses
   - services
