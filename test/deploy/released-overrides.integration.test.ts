@@ -66,11 +66,13 @@ const EXPECTED = [
   'name shop_edge_443',
 ];
 
-async function filesOf(parts: object): Promise<string> {
+async function filesOf(parts: object, isFrozen = true): Promise<string> {
   const extraContext = { gateway: { service: { selector: { app: 'haproxy' } } } };
   const spec = { extends: 'shipped', extraContext, watchedResources: { gateways: { enabled: true } }, ...parts };
   const config = parseCheckedObject({ apiVersion: API_VERSION, kind: KIND, metadata: { name: 'old' }, spec });
-  expect(config.warnings).toEqual([expect.stringContaining('the frozen configuration of release 0.1')]);
+  expect(config.warnings).toEqual(
+    isFrozen ? [expect.stringContaining('the frozen configuration of release 0.1')] : undefined,
+  );
   const workshop = new Workshop();
   const world = await openRooted({ config, objects, checker: workshop.checker(HAPROXY_CHECK) });
   try {
@@ -87,7 +89,8 @@ async function filesOf(parts: object): Promise<string> {
 
 (hasRelease ? describe : describe.skip)(`a configuration from ${RELEASE}`, () => {
   it.each(hasRelease ? changedParts() : [['', '', {}]])('that replaces %s %s', async (section, name, entry) => {
-    await filesOf({ [section]: { [name]: entry } });
+    // The current crt-list.txt has the same text, so its copy needs nothing of that release.
+    await filesOf({ [section]: { [name]: entry } }, name !== 'crt-list.txt');
   });
 
   it('that imports every export of every module', async () => {
