@@ -10,6 +10,7 @@ import { valueAt } from '../config/schema/schema-issues.js';
 import { API_VERSION, KIND, SHIPPED } from '../config/schema/schema.js';
 import { startCheckerServer } from '../server/checker-server.js';
 import { installShutdown } from '../server/shutdown.js';
+import { referencesOf } from '../template/references.js';
 
 export interface CheckerOptions {
   readonly socket: string;
@@ -46,7 +47,9 @@ function checkSettings(path: string, log: Logger): CheckSettings {
       spec: { extends: SHIPPED, check },
     }).check;
   try {
-    const { check, warnings = [] } = loadConfig(path);
+    // Mistakes in templates are the server's to report, but what they name decides which release is extended.
+    const onlyReferences = Object.assign(() => [], { referencesOf });
+    const { check, warnings = [] } = loadConfig(path, onlyReferences);
     for (const warning of warnings) log.warn(warning);
     return check;
   } catch (error) {

@@ -10,10 +10,7 @@ import { collectLog } from '../support/server.js';
 const scratch = makeScratch('rg-checker-');
 afterAll(() => scratch.remove());
 
-it.each([
-  ['spec: { componets: {}, check: { timeout: 5s } }', 'only its check section is used'],
-  ['spec: { check: { timeout: soon } }', 'the default check settings are used until the checker restarts'],
-])('the checker starts with the invalid file %s, so that the server can fall back', async (text, effect) => {
+async function logOfStart(text: string): Promise<readonly object[]> {
   const config = join(scratch.path, 'rendergate.yaml');
   writeFileSync(config, text);
   const args = [CLI, 'checker', '--socket', join(scratch.path, 'socket'), '--config', config];
@@ -22,9 +19,24 @@ it.each([
   try {
     const log = collectLog(child);
     await log.wait(({ msg }) => msg === 'listening');
-    expect(log.lines).toContainEqual(expect.objectContaining({ msg: 'the RenderConfig is invalid', effect }));
+    return log.lines;
   } finally {
     child.kill();
     await closed;
   }
+}
+
+it.each([
+  ['spec: { componets: {}, check: { timeout: 5s } }', 'only its check section is used'],
+  ['spec: { check: { timeout: soon } }', 'the default check settings are used until the checker restarts'],
+])('the checker starts with the invalid file %s, so that the server can fall back', async (text, effect) => {
+  expect(await logOfStart(text)).toContainEqual(
+    expect.objectContaining({ msg: 'the RenderConfig is invalid', effect }),
+  );
+});
+
+it('the checker extends the same release as the server', async () => {
+  const spec = { extends: 'shipped', components: { hosts: { template: "<% import 'ingress/plan' %>" } } };
+  const log = await logOfStart(JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
+  expect(JSON.stringify(log)).not.toMatch(/frozen|invalid/);
 });
