@@ -68,8 +68,9 @@ it.each([
   ['file name', { outputs: { 'zones.map': { kind: 'map', template: '' } } }],
   ['name', { components: { 'host-claims': component('mine') } }],
   ['name and the group', { components: { zones: component('zones') } }],
-])('refuses an own part if the shipped one cannot give up its %s', (what, spec) => {
-  expect(() => load(spec)).toThrow(`has the ${what} of a shipped part. Choose another`);
+])('keeps an own part working on 0.1 if the shipped one cannot give up its %s', (what, spec) => {
+  expect(load(spec).warnings).toEqual([expect.stringContaining(`has the ${what} of a newer shipped part`)]);
+  expect(() => load({ ...spec, extraContext: { hostOwnership: { mode: 'first' } } })).toThrow('has no effect');
 });
 
 it('leaves the names that start with "my" to users', () => {

@@ -4,7 +4,7 @@ import { type Diagnostics, type FieldPath, hintFor } from '../mistakes/diagnosti
 import { CURRENT, FROZEN, FROZEN_DIRECTORY, FROZEN_FILE, readFrozen, withFrozenParts } from './frozen-config.js';
 import { checkFrozenSettings } from './frozen-settings.js';
 import { describeUse, hasParts, internalUses, type Use } from './internal-uses.js';
-import { reportClashes, withNamesFreed } from './taken-names.js';
+import { clashingUses, withNamesFreed } from './taken-names.js';
 import { CONFIG_FILE, readOrThrow, templateReader } from '../source/read-files.js';
 import type { RenderConfig } from '../render-config.js';
 import { valueAt } from '../schema/schema-issues.js';
@@ -49,11 +49,9 @@ export function baseOf(own: Source, check: CheckTemplate): Base | undefined {
   const { text, read } = readFrozen();
   const parts = readSource(text, FROZEN_FILE, read, check);
   const uses = internalUses(own, { frozen: parts, current: shipped });
+  uses.frozen.push(...clashingUses(uses.taken, shipped.root, parts.root));
   const cause = name === SHIPPED ? summary(uses.frozen) : `spec.extends is ${FROZEN}`;
-  if (cause === undefined) {
-    if (reportClashes(uses.taken, shipped.root, parts.root, diagnostics)) throw sortedError(diagnostics.list);
-    return { ...shipped, root: withNamesFreed(shipped.root, uses.taken) };
-  }
+  if (cause === undefined) return { ...shipped, root: withNamesFreed(shipped.root, uses.taken) };
   for (const { path, what } of uses.current) diagnostics.addToName(path, mixedMessage(what, cause));
   const { refused, warnings } = checkFrozenSettings(own, shipped.root, cause);
   if (uses.current.length + refused.length > 0) throw sortedError(diagnostics.list);

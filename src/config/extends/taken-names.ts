@@ -1,9 +1,8 @@
 // A release can give a new part the name of a configuration's own. The shipped part then gives way.
-import type { Diagnostics } from '../mistakes/diagnostics.js';
 import { displacedName } from '../render-config.js';
 import { entriesOf, ownValue, valueAt } from '../schema/schema-issues.js';
 import { SELF_NAMING_COMPONENTS } from '../shipped-contract.js';
-import { CURRENT, FROZEN } from './frozen-config.js';
+import type { Use } from './internal-uses.js';
 import { groupsOf, type Part } from './parts.js';
 
 /** The shipped document, with other names for the parts whose names these own parts have. */
@@ -16,25 +15,13 @@ export function withNamesFreed(shipped: unknown, own: readonly Part[]): unknown 
   return { ...(shipped as object), spec };
 }
 
-/** Reports the own parts that cannot exist beside the shipped ones of their names. Returns whether there are any. */
-export function reportClashes(
-  own: readonly Part[],
-  current: unknown,
-  frozen: unknown,
-  diagnostics: Diagnostics,
-): boolean {
-  let hasClash = false;
-  for (const part of own) {
+/** The own parts that cannot exist beside the shipped ones of their names. They work only with release 0.1, which lacks those. */
+export function clashingUses(own: readonly Part[], current: unknown, frozen: unknown): Use[] {
+  return own.flatMap((part) => {
     const shared = sharedWithShipped(part, current, frozen);
-    if (shared === undefined) continue;
-    hasClash = true;
-    diagnostics.addToName(
-      ['spec', part.section, part.name],
-      `has the ${shared} of a shipped part. Choose another, or set spec.extends to ${CURRENT} to override that part, ` +
-        `or to ${FROZEN} to keep the templates of release 0.1, which lack it`,
-    );
-  }
-  return hasClash;
+    if (shared === undefined) return [];
+    return { path: ['spec', part.section, part.name], what: `has the ${shared} of a newer shipped part` };
+  });
 }
 
 /** Templates write the names of files and groups, so those cannot change. */

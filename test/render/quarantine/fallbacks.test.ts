@@ -17,7 +17,8 @@ const configWith = (quarantineFallbacks: object) =>
     watchedResources: { sites: { apiVersion: 'example.org/v1', kind: 'Site', resource: 'sites', quarantineFallbacks } },
     modules: { own: { code: CODE } },
     components: { site: { sources: ['sites'], group: 'lines', kind: 'text', template: '<%= item.spec.line %>\n' } },
-    outputs: { 'haproxy.cfg': { kind: 'text', template: "<%~ group('lines') %>\n" } },
+    check: { command: ['true'] },
+    outputs: { 'out.txt': { kind: 'text', template: "<%~ group('lines') %>\n" } },
   });
 const config = configWith({ module: 'own', function: 'choose' });
 

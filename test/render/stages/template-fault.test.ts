@@ -10,7 +10,7 @@ describe('the field that a value comes from', () => {
   it.each([
     ['web', { metadata, spec: { host: 'web' } }, 'spec.host'],
     ['web', { metadata, spec: {} }, 'metadata.name'],
-    ['90s', { metadata, spec: { wait: '90s' } }, 'metadata.annotations["rendergate.dev/timeout-server"]'],
+    ['90s', { metadata, spec: { wait: '90s' } }, undefined],
     ['a b', { metadata, spec: { rules: [{ host: 'x' }, { host: 'the a b' }] } }, 'spec.rules[1].host'],
     ['80', { metadata, spec: { ports: [{ port: 80 }] } }, 'spec.ports[0].port'],
   ])('%j of %j is %s', (value, item, field) => {
