@@ -69,8 +69,10 @@ it.each([
   ['name', { components: { 'host-claims': component('mine') } }],
   ['name and the group', { components: { zones: component('zones') } }],
 ])('keeps an own part working on 0.1 if the shipped one cannot give up its %s', (what, spec) => {
-  expect(load(spec).warnings).toEqual([expect.stringContaining(`has the ${what} of a newer shipped part`)]);
-  expect(() => load({ ...spec, extraContext: { hostOwnership: { mode: 'first' } } })).toThrow('has no effect');
+  expect(load({ ...spec, extraContext: {} }).warnings).toEqual([
+    expect.stringContaining(`has the ${what} of a newer shipped part`),
+  ]);
+  expect(() => load(spec)).toThrow('hostOwnership: has no effect');
 });
 
 it('leaves the names that start with "my" to users', () => {

@@ -185,7 +185,8 @@ describe('a failed audit', () => {
     expect(world.runtime.audit?.problem).toBeUndefined();
 
     await store('b', '5s');
-    expect(checker.runs.at(-1)).toBe('reconcile change independent');
+    // A fault without a line may depend on this change, so it is retried in the background.
+    expect(checker.runs.findLast((run) => !run.startsWith('retry'))).toBe('reconcile change independent');
     await world.store(site('a', { timeout: 'missed', edited: true }));
     expect(published()).toEqual({ loads: true, a: '3s', b: '5s' });
     checker.runs.length = 0;
