@@ -31,6 +31,8 @@ declare module 'rendergate' {
         readonly persistent?: boolean;
         readonly document?: string;
         readonly unordered?: boolean;
+        readonly steady?: { readonly list: string; readonly id: string };
+        readonly rarely?: boolean;
       },
     ): string | undefined;
   }

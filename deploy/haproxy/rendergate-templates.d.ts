@@ -25,6 +25,7 @@ declare const http: {
    * text changes, and not before. Put what comes from an object into the URL by encodeURIComponent(). With `persistent`,
    * the last accepted text outlasts a 404 and a restart, and a server does not wait for the URL. With `document` too, a
    * new URL starts with the last accepted text of that name. With `unordered`, reordered JSON is not a change.
+   * `steady` keeps the recent items of a JSON list while answers disagree. `rarely` polls every 5 minutes.
    */
   fetch(
     url: string,
@@ -33,6 +34,8 @@ declare const http: {
       readonly persistent?: boolean;
       readonly document?: string;
       readonly unordered?: boolean;
+      readonly steady?: { readonly list: string; readonly id: string };
+      readonly rarely?: boolean;
     },
   ): string | undefined;
 };

@@ -14,6 +14,8 @@ export type Fetched =
       readonly why: string;
       /** The status was 401 or 403. */
       readonly isDenied?: boolean;
+      /** The status was 429. */
+      readonly isThrottled?: true;
       /** The pause that the origin has asked for. */
       readonly retryAfterMs?: number | undefined;
     };
@@ -36,7 +38,7 @@ export interface FetchCall {
 }
 
 const MAX_REDIRECTS = 5;
-const MAX_RETRY_AFTER_MS = 300_000;
+export const MAX_RETRY_AFTER_MS = 300_000;
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 
 /**
@@ -108,7 +110,8 @@ async function read(answer: Dispatcher.ResponseData, url: URL, maxBytes: number)
     await body.dump();
     if (statusCode === 404 || statusCode === 410) return { kind: 'none' };
     const isDenied = statusCode === 401 || statusCode === 403;
-    return { ...failed(`it returned HTTP ${statusCode}`), isDenied, ...retryAfter(headers) };
+    const throttled = statusCode === 429 && { isThrottled: true as const };
+    return { ...failed(`it returned HTTP ${statusCode}`), isDenied, ...throttled, ...retryAfter(headers) };
   }
   const { 'content-encoding': encoding = 'identity' } = headers;
   const chunks: Uint8Array[] = [];

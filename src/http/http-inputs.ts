@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { backoffMs } from '../util/backoff.js';
 import { LogDeduplicator } from '../util/log-deduplicator.js';
 import { unlessAborted } from '../util/limited-signal.js';
 import {
@@ -14,6 +13,7 @@ import { NO_CONTENT } from '../store/http-store.js';
 import type { Fetched } from './fetch-text.js';
 import { Fetcher, type FetcherOptions } from './fetcher.js';
 import { PersistentContents, type PersistentStore } from './persistent-contents.js';
+import { pauseMs, skipsTurn, withJitter } from './poll-times.js';
 import { WatchedUrl } from './watched-url.js';
 
 export interface HttpInputsOptions extends FetcherOptions {
@@ -55,8 +55,6 @@ const DROPS_PER_RENDER = 1_000;
 /** The log topic for reaching the limits. No URL has this key. */
 const NO_ROOM = '';
 const NOT_FOUND: Fetched = { kind: 'failed', why: 'it returned HTTP 404 or 410' };
-/** After a failure, the delay starts here and doubles up to the origin's interval. */
-const FIRST_RETRY_MS = 1_000;
 /** How long a render waits for a persistent URL that no process has read before. */
 const NEW_URL_WAIT_MS = 1_000;
 
@@ -250,14 +248,20 @@ export class HttpInputs {
       this.#clearOverLimit(url);
       return this.#begin(url);
     }
-    if (url.dueAt <= performance.now()) {
-      await this.#refresh(url);
-      if (url.need.isPersistent === true) url.forgive(this.#bounds.retryRefusedMs);
-      this.#offer(url);
-    }
+    if (url.dueAt <= performance.now()) await this.#takeTurn(url);
     // A trial can end without another render.
     if (url.need.isPersistent === true) this.#save();
     this.#schedulePoll(url);
+  }
+
+  async #takeTurn(url: WatchedUrl): Promise<void> {
+    if (skipsTurn(url, () => this.#persistentUrls())) {
+      url.dueAt = performance.now() + pauseMs(this.options.settings, url);
+      return;
+    }
+    await this.#refresh(url);
+    if (url.need.isPersistent === true) url.forgive(this.#bounds.retryRefusedMs);
+    this.#offer(url);
   }
 
   /**
@@ -291,14 +295,7 @@ export class HttpInputs {
     if (isFirst && this.#isFull && url.need.isVital !== true) return this.#rejectOverLimit(url);
     this.#change(url, () => url.take(fetched, authority, ++this.#lastVersion));
     this.#report(url, fetched);
-    url.dueAt = performance.now() + this.#pauseMs(url, fetched);
-  }
-
-  #pauseMs({ need, failures }: WatchedUrl, fetched: Fetched): number {
-    const intervalMs = this.options.settings.origins[new URL(need.url).origin]?.intervalMs ?? FIRST_RETRY_MS;
-    if (fetched.kind !== 'failed') return withJitter(intervalMs);
-    const retryMs = backoffMs({ firstMs: FIRST_RETRY_MS, maxMs: intervalMs }, failures);
-    return Math.max(withJitter(retryMs), fetched.retryAfterMs ?? 0);
+    url.dueAt = performance.now() + pauseMs(this.options.settings, url, fetched);
   }
 
   #report({ need, content, untried }: WatchedUrl, fetched: Fetched): void {
@@ -317,9 +314,4 @@ export class HttpInputs {
     if (this.#logged.isNew(need.key, fetched.why))
       log.warn({ url, problem: fetched.why, effect }, 'cannot fetch a URL');
   }
-}
-
-/** Adds 10% of jitter either way, so that URLs and replicas do not fetch at the same time. */
-function withJitter(delayMs: number): number {
-  return delayMs * (0.9 + Math.random() / 5);
 }

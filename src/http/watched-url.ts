@@ -1,6 +1,7 @@
 import type { HttpNeed } from '../render/protocol/need.js';
 import { type HttpContent, NO_CONTENT, sameHttpContent } from '../store/http-store.js';
 import type { Fetched, Validators } from './fetch-text.js';
+import { SteadyList } from './steady-list.js';
 import { isReordered } from './unordered-json.js';
 
 /** A content is retried because something else may have caused its refusal. After this many, it has to change first. */
@@ -13,6 +14,10 @@ const NO_VALIDATORS: Validators = {};
 export class WatchedUrl {
   /** Consecutive failed requests. */
   failures = 0;
+  /** Consecutive answers with the status 429. */
+  throttles = 0;
+  /** The `performance.now()` time at which the last request ended. */
+  fetchedAt = Number.NEGATIVE_INFINITY;
   /** The `performance.now()` time of the next request. */
   dueAt = Number.POSITIVE_INFINITY;
   /** The number of renders that wait for its first response. */
@@ -29,13 +34,19 @@ export class WatchedUrl {
   #known: readonly HttpContent[] = [];
   /** When the accepted content was last known to be the newest, or else when the URL was first read. */
   #currentAt = performance.now();
+  readonly #steady: SteadyList | undefined;
+  /** The last text of a steady list, as the origin sent it. */
+  #sent: (Fetched & { readonly kind: 'text' }) | undefined;
 
-  constructor(readonly need: HttpNeed) {}
+  constructor(readonly need: HttpNeed) {
+    this.#steady = need.steady && new SteadyList(need.steady);
+  }
 
   /** Starts from a text that was accepted in an earlier process, or at an earlier URL. A fetched text stays the newest. */
   restore(text: string, version: number): void {
     this.#accepted = { text, authority: '', version };
     if (this.#newest?.text === undefined) {
+      this.#steady?.take(text, performance.now());
       this.#newest = this.#accepted;
       this.#refusals = 0;
     }
@@ -48,10 +59,10 @@ export class WatchedUrl {
 
   /** For how long its requests have failed, or its new content has been refused. */
   get staleMs(): number {
-    return this.#isCurrent ? 0 : performance.now() - this.#currentAt;
+    return this.isCurrent ? 0 : performance.now() - this.#currentAt;
   }
 
-  get #isCurrent(): boolean {
+  get isCurrent(): boolean {
     return this.failures === 0 && this.#accepted !== undefined && sameHttpContent(this.#accepted, this.#newest);
   }
 
@@ -75,9 +86,12 @@ export class WatchedUrl {
   }
 
   /** Records a result. Most failures keep the current content, and an equal text is not a new version. */
-  take(fetched: Fetched, authority: string, version: number): void {
-    if (this.#isCurrent) this.#currentAt = performance.now();
+  take(answer: Fetched, authority: string, version: number): void {
+    const fetched = this.#steadied(answer);
+    this.fetchedAt = performance.now();
+    if (this.isCurrent) this.#currentAt = performance.now();
     this.failures = fetched.kind === 'failed' ? this.failures + 1 : 0;
+    this.throttles = fetched.kind === 'failed' && fetched.isThrottled === true ? this.throttles + 1 : 0;
     if (fetched.kind === 'unchanged' || (fetched.kind === 'failed' && this.#keepsContent(fetched, authority))) return;
     this.#validators = fetched.kind === 'text' ? fetched.validators : NO_VALIDATORS;
     this.#authority = authority;
@@ -88,6 +102,14 @@ export class WatchedUrl {
     this.#newest = content;
     this.#refusals = 0;
     this.#known = [...this.#known.slice(1 - MAX_KNOWN), content];
+  }
+
+  /** A 304 repeats the last text, so that held items expire. */
+  #steadied(answer: Fetched): Fetched {
+    const sent = answer.kind === 'unchanged' ? this.#sent : answer;
+    if (this.#steady === undefined || sent?.kind !== 'text') return answer;
+    this.#sent = sent;
+    return { ...sent, text: this.#steady.take(sent.text, performance.now()) };
   }
 
   #isReordered({ text, authority }: HttpContent): boolean {
@@ -118,6 +140,7 @@ export class WatchedUrl {
 
   refuse(version: number): void {
     if (this.#newest?.version !== version) return;
+    this.#steady?.release();
     this.#refusals++;
     this.#refusedAt = performance.now();
     this.#given = this.#accepted ?? NO_CONTENT;

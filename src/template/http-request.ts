@@ -12,6 +12,17 @@ export interface HttpRequest {
   readonly document?: string;
   /** The text is JSON, and another order of its fields or list items is no change. */
   readonly isUnordered?: true;
+  /** The text is JSON with a list, whose recent items outlast answers that lack them. */
+  readonly steady?: ListFields;
+  /** The text seldom changes, so it is fetched less often while its origin works. */
+  readonly isRare?: true;
+}
+
+export interface ListFields {
+  /** The field of the document that has the list. */
+  readonly list: string;
+  /** The field that identifies an item. */
+  readonly id: string;
 }
 
 const NO_HEADERS: HttpRequest['headers'] = Object.freeze({});
@@ -50,11 +61,12 @@ function refuseUrl(settings: HttpSettings | undefined, text: string): void {
 }
 
 function optionsOf(options: unknown): Omit<HttpRequest, 'url'> {
-  const { headers = {}, persistent, document, unordered, ...others } = Object(options) as Record<string, unknown>;
+  const given = Object(options) as Record<string, unknown>;
+  const { headers = {}, persistent, document, unordered, steady, rarely, ...others } = given;
   const [unknown] = Object.keys(others);
   if (unknown !== undefined)
     throw new TemplateFault(
-      `http.fetch has no option ${shown(unknown)}, only headers, persistent, document and unordered`,
+      `http.fetch has no option ${shown(unknown)}, only headers, persistent, document, unordered, steady and rarely`,
     );
   if (document !== undefined && (typeof document !== 'string' || persistent !== true))
     throw new TemplateFault('the option document of http.fetch must be a string, and needs persistent: true');
@@ -65,7 +77,17 @@ function optionsOf(options: unknown): Omit<HttpRequest, 'url'> {
     ...(persistent === true && { isPersistent: true }),
     ...(document !== undefined && { document }),
     ...(unordered === true && { isUnordered: true }),
+    ...(steady !== undefined && { steady: listFieldsOf(steady, persistent) }),
+    ...(rarely === true && { isRare: true }),
   };
+}
+
+function listFieldsOf(steady: unknown, persistent: unknown): ListFields {
+  const { list, id } = Object(steady) as Record<string, unknown>;
+  if (typeof list === 'string' && typeof id === 'string' && persistent === true) return { list, id };
+  throw new TemplateFault(
+    'the option steady of http.fetch must have the strings list and id, and needs persistent: true',
+  );
 }
 
 function header(name: string, value: unknown): readonly [string, string] {

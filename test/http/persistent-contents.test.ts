@@ -171,6 +171,15 @@ it('pauses for as long as the origin asks', async () => {
   expect(requestsFor('busy')).toBe(1);
 });
 
+it('pauses after a 429 that names no time', async () => {
+  server.answers.set('/throttled', (_, response) => response.writeHead(429).end());
+  const { inputs } = open(undefined);
+  await inputs.provide([need('throttled'), need('calm')], signal);
+  await until(() => requestsFor('throttled') > 0);
+  await untilPolled('calm');
+  expect(requestsFor('throttled')).toBe(1);
+});
+
 it('fetches anew if the record has an unknown format', async () => {
   server.answers.set('/other', 'text');
   const { inputs, offered } = open({ contents: 'damaged' });

@@ -62,12 +62,14 @@ export const profileKey = (name: string): string => joined('profile', name);
 export function httpKey(
   url: string,
   headers: HttpRequest['headers'],
-  { isPersistent, document, isUnordered }: Partial<HttpRequest> = {},
+  { isPersistent, document, isUnordered, steady, isRare }: Partial<HttpRequest> = {},
 ): string {
   const digest = Object.keys(headers).length === 0 ? '' : hash('sha256', JSON.stringify(headers));
   const options = [
     ...(isPersistent ? ['persistent'] : []),
     ...(isUnordered ? ['unordered'] : []),
+    ...(isRare ? ['rarely'] : []),
+    ...(steady === undefined ? [] : [`steady=${hash('sha256', JSON.stringify(steady))}`]),
     ...(document === undefined ? [] : [`document=${hash('sha256', document)}`]),
   ];
   return joined('http', url, [...options, digest].join(' '));

@@ -8,7 +8,7 @@ import { ingress, ingressClass, rule } from '../../support/objects.js';
 import { API, signingKey, startOidcProvider } from '../../support/oidc-provider.js';
 import { PROJECT_ROOT } from '../../support/project.js';
 import { eventually } from '../../support/until.js';
-import { bearer } from './tokens.js';
+import { bearer, jwksOf, makeKey } from './tokens.js';
 
 const [staff, silent] = [await startOidcProvider(), await startOidcProvider()];
 silent.fail(() => undefined);
@@ -93,6 +93,22 @@ it('loses no request while the provider rotates its key', async () => {
   expect(new Set(statuses)).toEqual(new Set([200]));
 });
 
+it('keeps a new key that an answer lacks, and does not ask for the discovery document meanwhile', async () => {
+  const token = await staff.token();
+  const other = jwksOf(makeKey('ES256', 'other'));
+  const paths = [];
+  staff.fail((request, response) => {
+    paths.push(request.url);
+    const discovery = { issuer: staff.issuer, jwks_uri: `${staff.issuer}/jwks` };
+    response.end(request.url === '/jwks' ? other : JSON.stringify(discovery));
+  });
+  await installation.until('both keys', () => installation.published('haproxy.cfg').includes('JWT provider staff: 2'));
+  await installation.settled();
+  expect(await statusOf('api', token)).toBe(200);
+  await eventually(() => expect(paths.slice(-3)).toEqual(['/jwks', '/jwks', '/jwks']));
+  staff.fail(undefined);
+});
+
 describe('an outage', () => {
   let token;
   beforeAll(async () => void (token = await staff.token()));
@@ -135,7 +151,7 @@ describe('an outage', () => {
     installation.store.flush();
     await installation.restart('SIGKILL');
     await installation.server.published();
-    expect(installation.published('haproxy.cfg')).toContain('JWT provider staff: 1');
+    expect(installation.published('haproxy.cfg')).toContain('JWT provider staff: 2');
     await installation.settled();
     expect(await statusOf('api', token)).toBe(200);
     expect(logged('was rejected')).toEqual([]);

@@ -14,6 +14,8 @@ export interface Provider {
 const URL_PATTERN = /^https?:\/\/[^\s/?#@]+(\/[^\s#]*)?$/;
 /** A provider can list the same keys in another order in each answer. */
 const OPTIONS = { persistent: true, unordered: true };
+const KEY_SET = { ...OPTIONS, steady: { list: 'keys', id: 'kid' } };
+const DISCOVERY = { ...OPTIONS, rarely: true };
 
 /** Throws for a provider whose keys cannot be found. */
 export function providersOf({ jwtProviders = {} }: ExtraContext): Provider[] {
@@ -31,7 +33,7 @@ export function providersOf({ jwtProviders = {} }: ExtraContext): Provider[] {
  * repeated with the last accepted answer.
  */
 export function fetchKeys(http: HttpAccessor, provider: Provider): PublicKey[] | undefined {
-  const text = provider.jwksUri === undefined ? fetchDiscovered(http, provider) : http.fetch(provider.jwksUri, OPTIONS);
+  const text = provider.jwksUri === undefined ? fetchDiscovered(http, provider) : http.fetch(provider.jwksUri, KEY_SET);
   if (text === undefined) return undefined;
   const keys = readJwks(text);
   if ('cause' in keys) throw new Error(`the key set of the JWT provider ${provider.name} ${keys.cause}`);
@@ -42,11 +44,11 @@ export function fetchKeys(http: HttpAccessor, provider: Provider): PublicKey[] |
 /** If the provider names a new URL, the keys from the old one stay until the new one answers. */
 function fetchDiscovered(http: HttpAccessor, provider: Provider): string | undefined {
   const url = discover(http, provider);
-  return url === undefined ? undefined : http.fetch(url, { ...OPTIONS, document: `keys of ${provider.issuer}` });
+  return url === undefined ? undefined : http.fetch(url, { ...KEY_SET, document: `keys of ${provider.issuer}` });
 }
 
 function discover(http: HttpAccessor, { name, issuer }: Provider): string | undefined {
-  const text = http.fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, OPTIONS);
+  const text = http.fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, DISCOVERY);
   if (text === undefined) return undefined;
   const invalid = (cause: string): Error => new Error(`the discovery document of the JWT provider ${name} ${cause}`);
   const document = parseJson(text);
