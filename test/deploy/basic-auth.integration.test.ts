@@ -53,7 +53,7 @@ describe('traffic', () => {
       ...service('shop', 'web', origin.port),
       ...service('blog', 'web', origin.port),
       users('shop', 'apr1', apr1),
-      users('shop', 'helm', { ann: BCRYPT_10 }),
+      users('shop', 'helm', { bob: 'plain', ann: BCRYPT_10 }),
       users('shop', 'changed', { ann: OTHER_BCRYPT_10 }),
       users('shop', 'busy', { ann: BCRYPT_10 }),
       users('blog', 'quiet', { ann: APR1['x'] }),
@@ -84,6 +84,10 @@ describe('traffic', () => {
     expect(new Set(statuses)).toEqual(new Set([200]));
     expect(await login('changed', 'ann:open sesame')).toBe(401);
     expect(await login('changed', 'ann:other')).toBe(200);
+  });
+
+  it('refuses only the user of an unusable line', async () => {
+    expect([await login('helm', 'bob:plain'), await login('helm', 'ann:open sesame')]).toEqual([401, 200]);
   });
 
   it('limits the wrong passwords of an address for one user', async () => {
@@ -132,7 +136,8 @@ describe('traffic', () => {
 describe('userlists', () => {
   let cluster: GatewayCluster;
   const userLines = async () => (await cluster.files()).get('haproxy.cfg')?.match(/^ +user .*/gm) ?? [];
-  const many = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, i) => [`u${i}`, BCRYPT_10]));
+  const many = (count: number, hash = BCRYPT_10) =>
+    Object.fromEntries(Array.from({ length: count }, (_, i) => [`u${i}`, hash]));
 
   it('writes the users of a Secret once, whichever Ingresses name it', async () => {
     const [first, second] = [protectedSite('shop', 'a', 'staff'), protectedSite('shop', 'b', 'staff', 2021)];
@@ -154,6 +159,25 @@ describe('userlists', () => {
     await cluster.store(newer);
     expect(await userLines()).toHaveLength(30);
     expect((await cluster.files()).get('haproxy.cfg')).toContain('no usable Secret');
+  });
+
+  it.each([
+    ['cannot verify, such as {SHA} or plain text, in line 2', { ...many(1), hidden: '{SHA}hidden' }, 1],
+    ['invalid user name in line 2', { ...many(1), 'hidden#': BCRYPT_10 }, 1],
+    ['too costly', { hidden: BCRYPT_10.replace('10', '12'), ...many(1) }, 1],
+    // The second line of this user does not take the place of the first.
+    ['in line 1, so that user gets', { hidden: `locked\nhidden:${BCRYPT_10}`, ...many(1) }, 1],
+    ['too many users in line 33, so that user and 2 more', many(35), 32],
+    ['too many users in line 201', many(201, 'abcdefghijklm'), 200],
+    ['too many users from line 2001 on', { ...many(2000, APR1['x']), hidden: BCRYPT_10 }, 0],
+  ])('skips a line, and warns: %s', async (warning, hashes, listed) => {
+    cluster = await openCluster([ingressClass, users('shop', 'a', hashes)]);
+    const verdict = await cluster.review(protectedSite('shop', 'a'));
+    expect(verdict.allowed).toBe(true);
+    expect(verdict.warnings.join(' ')).toContain(warning);
+    expect(JSON.stringify(verdict)).not.toContain('hidden');
+    await cluster.store(protectedSite('shop', 'a'));
+    expect(await userLines()).toHaveLength(listed);
   });
 
   it('denies the hashes that need Lua if it is off', async () => {

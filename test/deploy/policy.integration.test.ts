@@ -196,7 +196,6 @@ describe('commands', () => {
     ['plain', `ann:${PASSWORD}`, /cannot verify/],
     ['cost', `ann:${HASHES.bcrypt.replace('05', '12')}`, /too costly.*htpasswd -nB/s],
     ['rounds', `ann:${HASHES.sha256.replace('salt', 'rounds=656000$salt')}`, /too costly/],
-    ['many', `ann:${HASHES.md5}\n`.repeat(201), /too many users/],
   ] as const;
   const resources = manifests(scratch.folder('in'), [
     ...cluster(8001),

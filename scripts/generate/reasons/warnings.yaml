@@ -343,6 +343,9 @@ Access rules and limits:
   AuthSecretMissing:
     meaning: The Secret of `auth-secret` does not exist, so requests get a 403.
     fix: Create it, or correct the name.
+  AuthUserSkipped:
+    meaning: A line of the Secret of `auth-secret` is unusable or over a limit, so its user gets a 401. The other users can log in.
+    fix: Correct or remove the line that the message names.
   InvalidAuthSecret:
     meaning: The passwords or keys for a route's authentication are missing or unusable, so requests get a 403.
     fix: Create or repair what the message names.

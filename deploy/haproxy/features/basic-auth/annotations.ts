@@ -24,7 +24,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['auth-secret'],
       difference:
-        '`{SHA}`, plain text and bcrypt above cost 10 are denied. ' +
+        'Users with `{SHA}`, plain text or bcrypt above cost 10 are skipped. ' +
         'The Secret must be in the same namespace, and applies even without `auth-type`. A missing one gives a 403, not a 503.',
       isNoticeable: (_value, { has }) => !has('auth-type'),
     },

@@ -9,6 +9,13 @@ interface UsersProblem {
   isEmpty?: true;
 }
 
+export interface Users {
+  users: User[];
+  skipped: UsersProblem[];
+}
+
+type Entry = User & { place: string };
+
 const REHASH = 'hash the password again with bcrypt: htpasswd -nB -C 5 USER';
 
 // The unit of cost is bcrypt with cost 5, or 5,000 rounds of SHA-crypt.
@@ -25,7 +32,7 @@ const MAX_USERS = 2000;
  * @param format `auth-file` or `auth-map`.
  * @param hasLua Whether basic-auth.lua is loaded. apr1 and costly hashes need it.
  */
-export function readUsers(data: Record<string, unknown>, format: string, hasLua: boolean): User[] | UsersProblem {
+export function readUsers(data: Record<string, unknown>, format: string, hasLua: boolean): Users | UsersProblem {
   const entries = format === 'auth-map' ? mapEntries(data) : fileEntries(data['auth']);
   if (entries.length === 0) {
     return {
@@ -34,35 +41,53 @@ export function readUsers(data: Record<string, unknown>, format: string, hasLua:
       isEmpty: true,
     };
   }
-  if (entries.length > MAX_USERS) return { problem: 'has too many users', fix: `keep at most ${MAX_USERS} users` };
-  const users = new Map<string, User>();
-  let total = 0;
-  for (const { name, hash, place } of entries) {
-    if (!/^[\p{L}\p{N}_.@+=$!~' -]{1,128}$/u.test(name)) {
-      return { problem: `has an invalid user name in ${place}`, fix: 'use up to 128 letters, digits and _.@+-' };
-    }
-    const cost = costOf(hash);
-    if (cost === undefined) {
-      return {
-        problem: `has a hash that HAProxy cannot verify, such as {SHA} or plain text, in ${place}`,
-        fix: REHASH,
-      };
-    }
-    if (cost > (hash.startsWith('$2') ? MAX_BCRYPT_COST : MAX_CHEAP_COST)) {
-      return {
-        problem: `has a hash that is too costly (over bcrypt cost 10 or 40000 rounds) in ${place}`,
-        fix: REHASH,
-      };
-    }
-    if (!hasLua && (isApr1(hash) || cost > MAX_CHEAP_COST)) {
-      return { problem: `has apr1 or bcrypt above cost 8 in ${place}, but Lua is off in this cluster`, fix: REHASH };
-    }
-    if (cost <= MAX_CHEAP_COST && !isApr1(hash)) total += Math.max(cost, 1);
-    if (!users.has(name)) users.set(name, { name, hash });
+  const users: User[] = [];
+  const skipped: UsersProblem[] = [];
+  const names = new Set<string>();
+  const left = { cheap: MAX_CHEAP_TOTAL, costly: MAX_COSTLY_TOTAL };
+  for (const entry of entries.slice(0, MAX_USERS)) {
+    const { name, hash } = entry;
+    // Only a user's first line counts, even if it is skipped: a later one may have a replaced password.
+    if (names.has(name)) continue;
+    names.add(name);
+    const problem = problemOf(entry, hasLua) ?? charge(entry, left);
+    if (problem) skipped.push(problem);
+    else users.push({ name, hash });
   }
-  const list = [...users.values()];
-  if (total <= MAX_CHEAP_TOTAL && costlyTotal(list) <= MAX_COSTLY_TOTAL) return list;
-  return { problem: 'has too many users', fix: 'keep at most 200 users with bcrypt cost 5, or 32 with cost 10' };
+  const excess = entries[MAX_USERS];
+  if (excess) skipped.push({ problem: `has too many users from ${excess.place} on`, fix: `keep at most ${MAX_USERS}` });
+  return users.length === 0 && skipped[0] ? skipped[0] : { users, skipped };
+}
+
+function problemOf({ name, hash, place }: Entry, hasLua: boolean): UsersProblem | undefined {
+  if (!/^[\p{L}\p{N}_.@+=$!~' -]{1,128}$/u.test(name)) {
+    return { problem: `has an invalid user name in ${place}`, fix: 'use up to 128 letters, digits and _.@+-' };
+  }
+  const cost = costOf(hash);
+  if (cost === undefined) {
+    return { problem: `has a hash that HAProxy cannot verify, such as {SHA} or plain text, in ${place}`, fix: REHASH };
+  }
+  if (cost > (hash.startsWith('$2') ? MAX_BCRYPT_COST : MAX_CHEAP_COST)) {
+    return { problem: `has a hash that is too costly (over bcrypt cost 10 or 40000 rounds) in ${place}`, fix: REHASH };
+  }
+  if (!hasLua && (isApr1(hash) || cost > MAX_CHEAP_COST)) {
+    return { problem: `has apr1 or bcrypt above cost 8 in ${place}, but Lua is off in this cluster`, fix: REHASH };
+  }
+  return undefined;
+}
+
+/** Takes the hash's cost from what is left, if it fits. */
+function charge({ hash, place }: Entry, left: { cheap: number; costly: number }): UsersProblem | undefined {
+  const cost = isApr1(hash) ? 0 : Math.max(costOf(hash) ?? 0, 1);
+  const budget = cost > MAX_CHEAP_COST ? 'costly' : 'cheap';
+  if (cost > left[budget]) {
+    return {
+      problem: `has too many users in ${place}`,
+      fix: 'keep at most 200 with bcrypt cost 5, or 32 with cost 10',
+    };
+  }
+  left[budget] -= cost;
+  return undefined;
 }
 
 export function isApr1(hash: string): boolean {
@@ -81,7 +106,7 @@ export function usersMap(users: User[]): string {
   return users.map(({ name, hash }) => `${base64Encode(name)} ${duration(hash)},${hash}\n`).join('');
 }
 
-function fileEntries(encoded: unknown): { name: string; hash: string; place: string }[] {
+function fileEntries(encoded: unknown): Entry[] {
   return decode(encoded)
     .split('\n')
     .flatMap((line, i) => {
@@ -91,7 +116,7 @@ function fileEntries(encoded: unknown): { name: string; hash: string; place: str
     });
 }
 
-function mapEntries(data: Record<string, unknown>): { name: string; hash: string; place: string }[] {
+function mapEntries(data: Record<string, unknown>): Entry[] {
   return Object.keys(data)
     .sort()
     .map((name, i) => ({ name, hash: decode(data[name]).trim(), place: `key ${i + 1}` }));

@@ -7,7 +7,7 @@ import { requireScript } from '../../common/lua.js';
 import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
 import { fieldOfRow } from '../../values/annotation.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
-import { costlyTotal, MAX_COSTLY_TOTAL, readUsers, usersMap } from './htpasswd.js';
+import { costlyTotal, MAX_COSTLY_TOTAL, readUsers, type Users, usersMap } from './htpasswd.js';
 import type { BasicAuth, Userlist } from './model.js';
 
 /** A Secret in the object's namespace that has usable users. */
@@ -41,7 +41,7 @@ function sourceOf({ renderSubject: { namespace } }: Instance, settings: Settings
   };
 }
 
-function readUserlist(instance: Instance, { secret, format }: UsersSource): Userlist | UsersProblem {
+function readUserlist(instance: Instance, { secret, format }: UsersSource): (Userlist & Users) | UsersProblem {
   const { resources, extraContext } = instance;
   const { namespace } = instance.renderSubject;
   if (!secret) return { reason: 'needs the annotation auth-secret', fix: 'add auth-secret, or remove auth-type' };
@@ -50,16 +50,16 @@ function readUserlist(instance: Instance, { secret, format }: UsersSource): User
   const found = resources.secrets.find(namespace, secret) ?? resources.referencedSecrets.find(namespace, secret);
   if (!found) return { reason: `Secret ${secret} of auth-secret is missing`, fix: 'create it', isMissing: true };
   const hasLua = extraContext.lua === true;
-  const users = readUsers(found.data ?? {}, format, hasLua);
-  if (!Array.isArray(users)) {
-    const prerequisite = users.isEmpty ? MISSING : blocking('update the Secret', 'refer to it');
-    return { reason: `Secret ${secret} ${users.problem}`, fix: users.fix, prerequisite };
+  const read = readUsers(found.data ?? {}, format, hasLua);
+  if ('problem' in read) {
+    const prerequisite = read.isEmpty ? MISSING : blocking('update the Secret', 'refer to it');
+    return { reason: `Secret ${secret} ${read.problem}`, fix: read.fix, prerequisite };
   }
   const { group, directory } = planningOf(instance);
   const id = identifier(namespace, secret);
   // A changed map must get a new name. Updated at run time, it would cache the verdicts of the old userlist as its own.
-  const file = `${directory}${id.slice(0, 200)}.${sha256(id + usersMap(users)).slice(0, 8)}.users.map`;
-  return { name: `${id}:${format}:${group}`, namespace, users, file: hasLua ? file : undefined };
+  const file = `${directory}${id.slice(0, 200)}.${sha256(id + usersMap(read.users)).slice(0, 8)}.users.map`;
+  return { name: `${id}:${format}:${group}`, namespace, ...read, file: hasLua ? file : undefined };
 }
 
 /** For the planning components. Reports a Secret that cannot be used, and returns it as `problem`. */
@@ -70,13 +70,22 @@ export function checkUsers(
   if (!isRequested(settings)) return {};
   const users = sourceOf(instance, settings);
   const result = readUserlist(instance, users);
-  if (!('reason' in result)) return { users };
+  if (!('reason' in result)) {
+    reportSkipped(instance, users, result);
+    return { users };
+  }
   const { reason, fix, isMissing, prerequisite } = result;
   const field = fieldOfRow(instance, settings.authSecret ? ANNOTATIONS.authSecret : ANNOTATIONS.authType);
   const expected = 'a Secret in the same namespace with bcrypt, apr1, SHA-crypt or MD5-crypt hashes';
   if (isMissing) warn(instance, 'AuthSecretMissing', `${reason}, so requests get a 403`, SAME_IN_NGINX);
   else rejectAccessRule(instance, field, reason, { expected, fix, prerequisite });
   return { problem: { field, message: `${reason}, so requests get a 403; ${fix}` } };
+}
+
+function reportSkipped(instance: Instance, { secret }: UsersSource, { skipped: [first, ...others] }: Users): void {
+  if (!first) return;
+  const who = others.length === 0 ? 'that user gets' : `that user and ${others.length} more get`;
+  warn(instance, 'AuthUserSkipped', `Secret ${secret} ${first.problem}, so ${who} a 401; ${first.fix}`);
 }
 
 /** Claims the userlist and publishes its map. The object's plan must have `source` and `rank`. */
