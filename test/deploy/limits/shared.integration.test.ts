@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
 import { request } from 'node:https';
+import { connect } from 'node:net';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { rotated, tlsOf } from '../../../src/dataplane/stream/credentials.js';
 import { listen } from '../../support/listen.js';
@@ -13,6 +14,8 @@ import { Fleet, type Reply } from './fleet.js';
 const FIVE = { 'rate-limit-key-rpm': '1', 'rate-limit-burst-multiplier': '5' };
 const BY_HEADER = { ...FIVE, 'rate-limit-key': 'header:X-Api-Key' };
 const SHARED = { 'rate-limit-shared': 'true' };
+/** The open questions of one namespace, in a proxy with two threads. */
+const MAX_OPEN = 2 * 8;
 const signer = makeKey('ES256', 'one');
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
@@ -38,6 +41,8 @@ async function objectsOf(): Promise<object[]> {
     api('claim', { ...FIVE, ...SHARED, ...OWN_KEYS, 'rate-limit-key': 'claim:sub' }),
     api('both', { ...BY_HEADER, ...SHARED, ...OWN_KEYS, 'rate-limit-rpm': '2' }),
     api('blog', BY_HEADER, 'blog'),
+    ...service('busy', 'web', port),
+    api('busy', { ...BY_HEADER, ...SHARED }, 'busy'),
   ];
 }
 
@@ -55,6 +60,10 @@ describe('rate limits of three proxies', () => {
   let fleet: Fleet;
   const withKey = (host: string, key: string | string[], turn = 0, localAddress = '127.0.0.1'): Promise<Reply> =>
     fleet.at(turn).get(`${host}.test`, { 'x-api-key': key }, { localAddress });
+  const numberIn = async (command: string, pattern: RegExp): Promise<number> =>
+    Number(pattern.exec(await fleet.at(0).site.ask(`@1 ${command}`))?.[1]);
+  const open = (): Promise<number> => numberIn('show stat limit-owners 2 -1', /,BACKEND,\d+,\d+,(\d+)/);
+  const counters = (): Promise<number> => numberIn('show table limits-of-busy data.conn_cur gt 9', /used: ?(\d+)/);
 
   beforeAll(async () => {
     // A loaded machine must not turn an answer into a fallback.
@@ -73,6 +82,40 @@ describe('rate limits of three proxies', () => {
     for (const user of range(10))
       expect(passed(await Promise.all(range(60).map((turn) => withKey('shared', `burst-${user}`, turn))))).toBe(5);
     expect(await Promise.all(fleet.proxies.map((proxy) => proxy.fallbacks()))).toEqual([0, 0, 0]);
+  });
+
+  it("bounds a namespace's open questions, asks those of others, and counts the requests that had to wait", async () => {
+    const [proxy, frozen] = [fleet.at(0), fleet.at(1)];
+    frozen.signal('SIGSTOP');
+    const replies = range(300).map((user) => withKey('busy', `many-${user}`));
+    try {
+      await eventually(async () => expect(await counters()).toBeGreaterThanOrEqual(300));
+      expect(await open()).toBeLessThanOrEqual(MAX_OPEN);
+      replies.push(...range(100).map((user) => withKey('shared', `beside-${user}`)));
+      await eventually(async () => expect(await open()).toBeGreaterThan(MAX_OPEN));
+    } finally {
+      frozen.signal('SIGCONT');
+    }
+    expect(passed(await Promise.all(replies))).toBe(400);
+    expect(await proxy.fallbacks()).toBe(0);
+    await ownersUp(fleet);
+  });
+
+  it('gets back the turns of clients that have left', async () => {
+    const [proxy, frozen] = [fleet.at(0), fleet.at(1)];
+    frozen.signal('SIGSTOP');
+    const clients = range(100).map(() => connect(proxy.site.ports.http, '127.0.0.1'));
+    try {
+      for (const [user, client] of clients.entries())
+        client.write(`GET / HTTP/1.1\r\nHost: busy.test\r\nX-Api-Key: gone-${user}\r\n\r\n`);
+      await eventually(async () => expect(await open()).toBe(MAX_OPEN));
+      for (const client of clients) client.resetAndDestroy();
+    } finally {
+      frozen.signal('SIGCONT');
+    }
+    expect((await withKey('busy', 'stays')).status).toBe(200);
+    expect(await proxy.fallbacks()).toBe(0);
+    await ownersUp(fleet);
   });
 
   it('tells a refused client when to come back, whoever refuses it', async () => {
@@ -190,6 +233,12 @@ it('decides alone while the owner is frozen, counts that, and then moves its cou
       for (const user of range(10)) expect(passed(await send(100 * fallbacks + user))).toBe(5);
       expect(await proxy.fallbacks()).toBe(fallbacks);
     });
+    // From now on, only this metric tells the alert and `status` that the limit is not shared.
+    const metric = 'haproxy_backend_agg_server_status';
+    const scrape = await fetch(
+      `http://${proxy.address}:${proxy.site.ports.status}/metrics?scope=backend&metrics=${metric}`,
+    );
+    expect(await scrape.text()).toContain(`${metric}{proxy="limit-owners",state="DOWN"} 1`);
   } finally {
     frozen.signal('SIGCONT');
   }

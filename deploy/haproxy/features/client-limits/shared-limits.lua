@@ -3,12 +3,18 @@
 -- Without an answer, the local backlog stays, and it has passed the request.
 
 local MAX_IDLE_SOCKETS = 256
+-- For each namespace and thread. More would delay the questions of other namespaces beyond their deadline.
+local MAX_OPEN_QUESTIONS = 8
+local TIMEOUTS_TO_WAIT = 14
+local TIMEOUTS_OF_TURN = 4
+local TIMEOUTS_OF_CALM_TURN = 0.1
+local MAX_PAUSE_MS = 128
 local FALLBACK = 'GET /fallback HTTP/1.1\r\n\r\n'
 -- The ticks of each period in 100 ms. A backlog that has travelled can look longer than the owner's by the delay.
 local TRAVEL_TICKS = { [0] = 100000, [1] = 1667 }
 
 -- Each thread has its own copy of these.
-local queries, idle = {}, {}
+local queries, idle, turns_of = {}, {}, {}
 
 local function parse_query(text)
   local namespace, interval0, tolerance0, interval1, tolerance1 = text:match('^([^/]+)/(%d+)/(%d+)/(%d+)/(%d+)$')
@@ -73,6 +79,27 @@ local function ask(address, timeout, request)
   end
 end
 
+-- HAProxy does not resume an aborted request. So a turn also ends with time, and early if few questions are really open.
+local function await_turn(txn, namespace, timeout)
+  local turns = turns_of[namespace] or {}
+  turns_of[namespace] = turns
+  local time, pause_ms = now(), 4
+  local deadline = time + TIMEOUTS_TO_WAIT * timeout
+  while time < deadline do
+    local is_calm = txn.f:be_conn('limit-owners') < MAX_OPEN_QUESTIONS / 2
+    local oldest = time - timeout * (is_calm and TIMEOUTS_OF_CALM_TURN or TIMEOUTS_OF_TURN)
+    for index = 1, MAX_OPEN_QUESTIONS do
+      local turn = turns[index]
+      if not turn or turn.is_over or turn.began < oldest then
+        turns[index] = { began = time }
+        return turns[index]
+      end
+    end
+    core.msleep(math.random(pause_ms // 2, pause_ms))
+    time, pause_ms = now(), math.min(2 * pause_ms, MAX_PAUSE_MS)
+  end
+end
+
 -- An owner that knows less, because it is new, continues from the backlog that this proxy has settled.
 local function request_of(txn, scope, query, query_text)
   local path = '/' .. query.namespace
@@ -89,7 +116,12 @@ core.register_action('ask-limit-owner', { 'http-req' }, function(txn, address, t
   local backlogs
   -- A request with two shared limits waits for one silent owner at most.
   if not txn:get_var('req.owner_was_silent') then
-    backlogs = ask(address, timeout, request_of(txn, scope, query, query_text))
+    local turn = await_turn(txn, query.namespace, timeout)
+    if turn then
+      backlogs = ask(address, timeout, request_of(txn, scope, query, query_text))
+      -- A question that has timed out is still in the queue for its owner.
+      turn.is_over = backlogs ~= nil or now() < turn.began + timeout / 2
+    end
     txn:set_var(backlogs and scope .. 'answered' or 'req.owner_was_silent', 1)
     if not backlogs then ask(address, timeout, FALLBACK) end
   end
