@@ -21,7 +21,7 @@ import {
 } from './manifest.js';
 import { monitoring } from './monitoring.js';
 import { namespaces } from './namespace.js';
-import { networkPolicy } from './network.js';
+import { networkPolicy, proxyNetworkPolicy } from './network.js';
 import { effectiveOptions, hasProxy } from './proxy.js';
 import { readerRoles, routeReportDefinition } from './route-reports.js';
 import { server } from './server.js';
@@ -55,6 +55,7 @@ export function installation(config: RenderConfig, given: InstallOptions): Secti
     [`The server, which answers admission reviews and renders the ${output}.`, server],
     ['The traffic allowed to and from the server.', networkPolicy],
     ['HAProxy, with a sidecar that fetches the published configuration.', haproxy],
+    ['The traffic allowed to and from HAProxy.', proxyNetworkPolicy],
     ['Lets your own Pods read the published configuration.', followerAccess],
     ['Ingresses of this class are reviewed and served.', ingressClass],
     ['Gateways of this class are reviewed and served.', gatewayClass],

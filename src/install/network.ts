@@ -1,6 +1,6 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { followerPeers } from './followers.js';
-import { type InstallOptions, type Manifest, metadata, NAME, selectorOf } from './manifest.js';
+import { HAPROXY_NAME, type InstallOptions, type Manifest, metadata, NAME, selectorOf } from './manifest.js';
 import { HEALTH_PORT } from './ports.js';
 import { hasProxy } from './proxy.js';
 import { portsOfOrigins } from './read-urls.js';
@@ -43,6 +43,35 @@ export function networkPolicy(config: RenderConfig, { namespace, values }: Insta
           ...withPeers('to', proxies, HEALTH_PORT),
           ...(urls.length === 0 ? [] : [{ ports: urls }]),
           ...extraEgress,
+        ],
+      },
+    },
+  ];
+}
+
+/** The traffic to and from the HAProxy Pods. Tenants choose the ports of listeners and Services, so only peers are restricted. */
+export function proxyNetworkPolicy(config: RenderConfig, { namespace, values }: InstallOptions): Manifest[] {
+  const { apiServerPorts, haproxy } = values.networkPolicy;
+  if (!haproxy.enabled || !hasProxy(config) || values.haproxy.hostNetwork) return [];
+  const own = { podSelector: { matchLabels: selectorOf('haproxy') } };
+  const servers = values.server.hostNetwork ? {} : { to: [{ podSelector: { matchLabels: selectorOf('server') } }] };
+  // The proxies ask each other about shared rate limits.
+  const withPeers = (direction: 'from' | 'to'): object =>
+    haproxy[direction].length === 0 ? {} : { [direction]: [...haproxy[direction], own] };
+  return [
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: metadata(HAPROXY_NAME, namespace, 'haproxy'),
+      spec: {
+        ...own,
+        policyTypes: ['Ingress', 'Egress'],
+        ingress: [withPeers('from'), { ports: [port(HEALTH_PORT)] }],
+        egress: [
+          withPeers('to'),
+          { ports: DNS },
+          { ports: apiServerPorts.map((number) => port(number)) },
+          { ...servers, ports: [port(values.server.ports.stream)] },
         ],
       },
     },

@@ -315,7 +315,17 @@ export const valuesSchema = z.strictObject({
       .min(1)
       .meta({ default: [443, 6443, 8443, 16_443] })
       .describe('Must include the port that `kubectl get endpointslice kubernetes -n default` shows.'),
-    extraEgress: list.describe('Further egress rules.'),
+    extraEgress: list.describe('Further egress rules of the server Pods.'),
+    haproxy: z
+      .strictObject({
+        enabled: z.boolean().default(false).describe('Creates the policy, unless the Pods have `haproxy.hostNetwork`.'),
+        from: list.describe('The peers that can reach the proxies, such as clients and Prometheus. Empty means all.'),
+        to: list.describe('The peers that the proxies can reach, such as applications. Empty means all.'),
+      })
+      .prefault({})
+      .describe(
+        'A policy for the HAProxy Pods, which they need under [default-deny](../guides/restricted-namespaces.md).',
+      ),
   }),
   serviceMonitor: z.strictObject({
     ...optionalObject('a ServiceMonitor for the Prometheus Operator'),

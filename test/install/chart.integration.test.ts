@@ -57,7 +57,7 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
   it.each<[string, string[]]>([
     ['rendergate', []],
     ['123', []],
-    ['edge', ['production']],
+    ['edge', ['production', 'default-deny']],
     ['rendergate', ['operators']],
     ['edge', ['overrides']],
     ['edge', ['gateways']],
@@ -72,7 +72,7 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['edge', ['daemon-set']],
     ['edge', ['services', 'http3']],
     ['edge', ['invented-kinds']],
-    ['edge', ['daemon-set', 'host-network']],
+    ['edge', ['daemon-set', 'host-network', 'default-deny']],
     ['edge', ['target-ports']],
     ['edge', ['followers']],
     ['edge', ['own-config', 'daemon-set', 'autoscaled', 'no-gateways']],

@@ -48,8 +48,13 @@ spec:
               {{- include "rendergate.selectorLabels" "haproxy" | nindent 14 }}
       {{- end }}
     {{- end }}
+    {{- $spec := include "rendergate.spec" . | fromJson }}
+    {{- $origins := ($spec.http).origins | default dict | keys }}
+    {{- range ($spec.extraContext).jwtProviders }}
+    {{- $origins = (.).jwksUri | default (.).issuer | toString | regexFind "^https?://[^/?#]+" | append $origins }}
+    {{- end }}
     {{- $ports := list }}
-    {{- range $origin, $_ := ((include "rendergate.spec" . | fromJson).http).origins }}
+    {{- range $origin := compact $origins }}
     {{- $port := include "rendergate.port" $origin | default (hasPrefix "https:" $origin | ternary "443" "80") }}
     {{- $ports = append $ports (printf "%5s" $port) }}
     {{- end }}
