@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
+import { rotated } from '../../src/dataplane/stream/credentials.js';
 import { createMetrics } from '../../src/server/metrics.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { manifests } from '../cli/run-cli.js';
@@ -10,10 +11,12 @@ import { findAssets } from '../e2e/setup/assets.js';
 import { ingress, NO_PROBES, reviewOf, shopObjects } from '../e2e/shop.js';
 import { freePorts } from '../support/free-ports.js';
 import { type Haproxy, startHaproxy } from '../support/haproxy.js';
+import { service } from '../support/objects.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { until } from '../support/until.js';
+import { ownerObjects } from './limits/owner-objects.js';
 
 interface Query {
   readonly expr: string;
@@ -34,11 +37,15 @@ describe('a running server and proxy', () => {
   let haproxy: Haproxy | undefined;
   let http: string | undefined;
   let status: string | undefined;
+  let limitPort: number | undefined;
 
   function configure(settings: object): void {
     const nameservers = [LOOPBACK_NAMESERVER];
     const extraContext = { bind: { http: [http], https: [] }, status: { bind: status }, nameservers, ...settings };
-    const spec = { extends: 'shipped', extraContext: { defaults: NO_PROBES, ...extraContext } };
+    const spec = {
+      extends: 'shipped',
+      extraContext: { defaults: NO_PROBES, sharedLimits: { port: limitPort }, ...extraContext },
+    };
     writeFileSync(config, JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
   }
   const scrape = async (): Promise<string> => (await server.get('/metrics')).text;
@@ -46,11 +53,17 @@ describe('a running server and proxy', () => {
     until(async () => (await scrape()).includes(`\n${sample}`), 30_000, sample);
 
   beforeAll(async () => {
-    [http, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+    const ports = await freePorts(3);
+    limitPort = ports.at(-1);
+    [http, status] = ports.map((port) => `127.0.0.1:${port}`);
     // Nothing listens there, so the provider's URL is stale.
     configure({ jwtProviders: { down: { issuer: 'http://127.0.0.1:1' } } });
     const annotations = { 'rendergate.dev/rate-limit-rps': '5', 'rendergate.dev/rate-limit-shared': 'true' };
-    const resources = manifests(scratch.folder('resources'), [...shopObjects(), ingress('limited', { annotations })]);
+    // The owners of shared limits have health checks, so every server must be on loopback.
+    const others = shopObjects().filter(({ kind }) => kind !== 'Service' && kind !== 'EndpointSlice');
+    const shop = [...others, ...service('shop', 'web', 1)];
+    const owners = ownerObjects(['127.0.0.1'], await rotated(undefined));
+    const resources = manifests(scratch.folder('resources'), [...shop, ...owners, ingress('limited', { annotations })]);
     // As an HAProxy leaves it when it is killed. Without a socket, the server would first wait for one.
     writeFileSync(socket, '');
     server = await startServe({
@@ -127,6 +140,8 @@ describe('a running server and proxy', () => {
 
   it('fires each alert for a lasting fault, and never for a brief one', () => {
     const haproxy = ', pod="proxy", instance="haproxy"';
+    const ownersDown = ', proxy="limit-owners", state="DOWN"';
+    const tableSizes = { 'limits-10s': 204_800, 'limits-of-shop': 51_200, shop_api_web_80: 10_240 };
     const cases = [
       ['RendergateColdRenderStuck', 'rendergate_cold'],
       ['RendergateReviewsUnjudged', 'rendergate_unjudged_reviews_total', '0+1x20', '0 1 2x18'],
@@ -154,11 +169,14 @@ describe('a running server and proxy', () => {
       ['RendergateAuditStuck', 'rendergate_audit_failing'],
       ['RendergateKeysStale', 'rendergate_url_stale_seconds'],
       ['RendergateLimitTableFull', 'haproxy_sticktable_used', '204800x20', '204800 204800 0x18', ', name="limits-10s"'],
+      ['RendergateLimitTableFull', 'haproxy_sticktable_used', '51200x20', '40000x20', ', name="limits-of-shop"'],
+      ['RendergateLimitTableFull', 'haproxy_sticktable_used', '10240x20', '9000x20', ', name="shop_api_web_80"'],
       ['RendergateLimitNotShared', 'haproxy_backend_sessions_total', '0+1x20', '0 1x19', ', proxy="limit-fallbacks"'],
+      ['RendergateLimitPeerUnreachable', 'haproxy_backend_agg_server_status', '1x20', '1 1 0x18', ownersDown],
       ['RendergateProxyNearlyFull', 'haproxy_process_current_connections', '61x20', '61 61 60x18', haproxy],
       ['RendergateDownloadsRefused', 'haproxy_frontend_responses_denied_total', '0+1x20', '0 1x19', ', pod="proxy"'],
     ];
-    expect(cases.map(([alert]) => alert)).toEqual(rules.map(({ alert }) => alert));
+    expect([...new Set(cases.map(([alert]) => alert))]).toEqual(rules.map(({ alert }) => alert));
     const tests = cases.map(([alert, metric, lasting = '1x20', brief = '1 1 0x18', labels = '']) => ({
       interval: '1m',
       input_series: [
@@ -168,6 +186,12 @@ describe('a running server and proxy', () => {
           series: `haproxy_process_max_connections{namespace="${namespace}"${haproxy}}`,
           values: '100x20',
         })),
+        ...['lasting', 'brief'].flatMap((namespace) =>
+          Object.entries(tableSizes).map(([name, size]) => ({
+            series: `haproxy_sticktable_size{namespace="${namespace}", name="${name}"}`,
+            values: `${size}x20`,
+          })),
+        ),
         // A healthy proxy and server, unless the case is about them.
         ...['lasting', 'brief'].flatMap((namespace) =>
           Object.entries({ rendergate_proxy_stale: 'proxy', rendergate_cold: 'server' })

@@ -268,15 +268,16 @@ groups:
             revoked keys stay valid. Search the server's log for that URL.
           runbook: docs/guides/alerts.md#rendergatekeysstale
       - alert: RendergateLimitTableFull
-        expr: max by (namespace) (haproxy_sticktable_used{name=~"limits-.*"}) > 200000
+        # The table of one Service port has its backend's name, with underscores.
+        expr: max by (namespace, name) (haproxy_sticktable_used{name=~"limits-.*|.+_.+"} / haproxy_sticktable_size) > 0.97
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: A table that all rate limits share is full.
+          summary: A table of rate limits is full.
           description: >-
-            A proxy in {{ $labels.namespace }} drops the counters of idle clients, who then get a new burst. Look for the
-            rate-limited backend with the most requests.
+            A proxy in {{ $labels.namespace }} drops the counters of idle clients from {{ $labels.name }}, and they get a
+            new burst. Look for the rate-limited backend with the most requests.
           runbook: docs/guides/alerts.md#rendergatelimittablefull
       - alert: RendergateLimitNotShared
         expr: sum by (namespace) (rate(haproxy_backend_sessions_total{proxy="limit-fallbacks"}[2m])) > 0
@@ -287,8 +288,19 @@ groups:
           summary: A proxy judges shared rate limits alone.
           description: >-
             A proxy in {{ $labels.namespace }} gets no timely answer from other proxies, so clients can exceed
-            shared limits. Allow port 8445 between the proxy Pods, and check their CPU.
+            shared limits. Check the proxies' CPU, and look for a busy route with a shared limit.
           runbook: docs/guides/alerts.md#rendergatelimitnotshared
+      - alert: RendergateLimitPeerUnreachable
+        expr: max by (namespace) (max_over_time(haproxy_backend_agg_server_status{proxy="limit-owners",state="DOWN"}[2m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A proxy cannot reach another to share rate limits.
+          description: >-
+            The proxies in {{ $labels.namespace }} count separately, so clients can exceed shared limits. Allow port 8445
+            between the proxy Pods.
+          runbook: docs/guides/alerts.md#rendergatelimitpeerunreachable
       - alert: RendergateProxyNearlyFull
         # Clients get three quarters of maxconn, so this is 80% of their limit.
         expr: >-

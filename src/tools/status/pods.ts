@@ -31,6 +31,8 @@ interface ApiPod {
 export interface Pod extends PodStatus {
   readonly node: string | undefined;
   readonly healthPort: number;
+  /** The port of HAProxy's metrics. */
+  readonly statusPort?: number | undefined;
   /** What Kubernetes says about a Pod that is not ready. */
   readonly whyNotReady: string;
 }
@@ -63,10 +65,12 @@ function podOf({ metadata: { name }, spec, status = {} }: ApiPod): Pod {
   const unmet = conditions.find((condition) => condition.status === 'False' && condition.message !== undefined);
   // The chart value server.ports moves the port of a server.
   const health = spec?.containers?.find(({ name }) => name === NAME)?.ports?.find(({ name }) => name === 'health');
+  const ports = spec?.containers?.flatMap((container) => container.ports ?? []);
   return {
     name,
     node: spec?.nodeName,
     healthPort: health?.containerPort ?? HEALTH_PORT,
+    statusPort: ports?.find(({ name }) => name === 'status')?.containerPort,
     ready: conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True'),
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
     whyNotReady: waiting
@@ -75,9 +79,9 @@ function podOf({ metadata: { name }, spec, status = {} }: ApiPod): Pod {
   };
 }
 
-/** Asks the Pod's health port through the API server, so the user needs `get` on pods/proxy. */
-function request(install: Install, pod: Pod, path: string): Promise<string> {
-  const target = `/api/v1/namespaces/${install.namespace}/pods/${pod.name}:${pod.healthPort}/proxy${path}`;
+/** Asks the Pod through the API server, so the user needs `get` on pods/proxy. */
+function request(install: Install, pod: Pod, path: string, port: number = pod.healthPort): Promise<string> {
+  const target = `/api/v1/namespaces/${install.namespace}/pods/${pod.name}:${port}/proxy${path}`;
   return install.client.text({ path: target, signal: AbortSignal.timeout(ANSWER_MS) });
 }
 
@@ -85,6 +89,12 @@ export async function askPod(install: Install, pod: Pod, path: string): Promise<
   const ask = (): Promise<string> => request(install, pod, path);
   // A Pod that is not ready is reported anyway.
   return pod.ready ? install.attempt(`the health of Pod ${pod.name}`, ask) : ask().catch(() => undefined);
+}
+
+/** A failure is no gap, because operators may close the status port or turn its metrics off. */
+export async function askHaproxy(install: Install, pod: Pod, path: string): Promise<string | undefined> {
+  if (pod.statusPort === undefined) return undefined;
+  return request(install, pod, path, pod.statusPort).catch(() => undefined);
 }
 
 /** `closed`: the API server reaches the Pod, and nothing listens on its health port. */

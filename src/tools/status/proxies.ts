@@ -4,6 +4,7 @@ import { type FollowerReport, parseFollowerReport } from '../../dataplane/follow
 import { comparePositions, type Position } from '../../dataplane/publish/published-occurrence.js';
 import { HAPROXY_NAME } from '../../install/manifest.js';
 import type { Install } from '../live/install.js';
+import { limitPeerWarnings } from './limit-peers.js';
 import { askPod, gaugesOf, healthOf, listPods, notReady, type Pod, portStateOf } from './pods.js';
 import type { Findings, Problem, ProxyStatus } from './report.js';
 import { publicationOf } from './servers.js';
@@ -31,6 +32,7 @@ export async function proxyFindings(install: Install, leader?: Pod): Promise<Fin
       warnings: [],
     };
   }
+  const peerWarnings = limitPeerWarnings(install, pods ?? []);
   const down = await downFollowers(install, pods ?? []);
   const following = (pods ?? []).filter((pod) => !down.has(pod));
   const { reports, digests } = await awaitCurrent(install, following, leader);
@@ -45,7 +47,7 @@ export async function proxyFindings(install: Install, leader?: Pod): Promise<Fin
   return {
     items: inspected.map(({ proxy }) => proxy),
     problems: inspected.flatMap(({ problem }) => problem ?? []),
-    warnings: inspected.flatMap(({ warnings }) => warnings ?? []),
+    warnings: [...inspected.flatMap(({ warnings }) => warnings ?? []), ...(await peerWarnings)],
   };
 }
 

@@ -56,3 +56,19 @@ it.each([
   expect((await serverFindings(install)).warnings).toMatchObject(Array(count).fill({ type: 'servers on one node' }));
   expect([...install.gaps]).toEqual([]);
 });
+
+it('warns of a proxy that cannot reach its peers, and accepts a closed status port', async () => {
+  const items = ['cut', 'fine', 'closed'].map((name) => ({
+    metadata: { name },
+    spec: { containers: [{ name: 'haproxy', ports: [{ name: 'status', containerPort: 9404 }] }] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  }));
+  const text = async ({ path }) => {
+    if (path.includes('/closed:9404/')) throw new ApiError(503, 'blocked');
+    const down = path.includes('/cut:9404/') ? 2 : 0;
+    return `haproxy_backend_agg_server_status{proxy="limit-owners",state="DOWN"} ${down}\n`;
+  };
+  const install = new Install({ json: async () => ({ items }), text }, 'edge');
+  expect((await proxyFindings(install)).warnings).toMatchObject([{ subject: 'Pod cut', type: 'limits not shared' }]);
+  expect([...install.gaps].join()).not.toContain('blocked');
+});
