@@ -319,8 +319,16 @@ networkPolicy:
   enabled: true
   # Must include the port that `kubectl get endpointslice kubernetes -n default` shows.
   apiServerPorts: [443, 6443, 8443, 16443]
-  # Further egress rules.
+  # Further egress rules of the server Pods.
   extraEgress: []
+  # A policy for the HAProxy Pods, which they need under default-deny (docs/guides/restricted-namespaces.md).
+  haproxy:
+    # Creates the policy, unless the Pods have `haproxy.hostNetwork`.
+    enabled: false
+    # The peers that can reach the proxies, such as clients and Prometheus. Empty means all.
+    from: []
+    # The peers that the proxies can reach, such as applications. Empty means all.
+    to: []
 
 serviceMonitor:
   # Creates a ServiceMonitor for the Prometheus Operator. See Monitoring (docs/guides/monitoring.md).

@@ -539,6 +539,7 @@ spec:
                       enum:
                         - full
                         - change
+                        - independent
                       type: string
                     timeout:
                       description: From 100ms to 60s.

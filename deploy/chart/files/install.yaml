@@ -127,6 +127,10 @@ fallbacks:
     issuerRef: {}
   networkPolicy:
     extraEgress: []
+    haproxy:
+      enabled: false
+      from: []
+      to: []
   serviceMonitor:
     labels: {}
   prometheusRule:
