@@ -41,10 +41,14 @@ export class Link {
 
   fail(mode: LinkMode): void {
     this.#modes.add(mode);
-    for (const connection of this.#connections) {
-      if (mode === 'dropped') connection.client.resetAndDestroy();
-      if (mode === 'silent') connection.isSilent = true;
-    }
+    if (mode === 'dropped') this.reset();
+    if (mode !== 'silent') return;
+    for (const connection of this.#connections) connection.isSilent = true;
+  }
+
+  /** Ends the open connections. */
+  reset(): void {
+    for (const { client } of this.#connections) client.resetAndDestroy();
   }
 
   /** What was held back arrives late, as after TCP's retransmissions. */

@@ -81,7 +81,7 @@ function partsOf(install: Install, leader: ServerPod): Record<Target, readonly P
     follower: [proxy.follower],
     haproxy: [proxy.haproxy],
     apiserver: [controlPlaneProcess(install, 'apiserver')],
-    etcd: [controlPlaneProcess(install, 'etcd')],
+    etcd: [controlPlaneProcess(install, 'etcd'), ...servers.map(reconnectionOf)],
   };
 }
 
@@ -91,6 +91,14 @@ function writesOf({ client }: Install, resource: 'secrets' | '*/*'): Part {
     fail: () => apply(client, webhook),
     repair: () => client.json({ method: 'DELETE', path: pathOf(webhook) }),
   };
+}
+
+/**
+ * The API server answers watches from its cache, so a server misses etcd only when it next probes the revision. That can
+ * take ten minutes, which is longer than an incident. A new connection makes it probe at once.
+ */
+function reconnectionOf({ api }: ServerPod): Part {
+  return { fail: () => api.reset(), repair: () => undefined };
 }
 
 function controlPlaneProcess({ plane }: Install, name: 'apiserver' | 'etcd'): Part {

@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import { setLast } from '../../util/set-last.js';
 import { type Confirmation, type Heartbeat, HEARTBEAT_MS } from '../publish/heartbeat.js';
 import type { EndpointTable } from '../stream/endpoint-table.js';
+import type { StorageState } from './storage-probe.js';
 import type { ConfirmedPods } from './without-pod-addresses.js';
 
 export interface ConfirmationOptions {
@@ -11,7 +12,8 @@ export interface ConfirmationOptions {
   readonly timeoutMs: number;
   /** The endpoints that a server with a live watch has now. Called only while no leader confirms the publication. */
   readonly endpoints: () => EndpointTable | undefined;
-  readonly isApiLive: () => boolean;
+  /** Whether etcd answers through the API server. Called only while nobody confirms the addresses in use. */
+  readonly storage: () => StorageState;
   readonly log: Pick<Logger, 'info' | 'warn'>;
 }
 
@@ -38,7 +40,7 @@ export class EndpointConfirmation {
   /** When the publication here, or one before it, is last known to have been current. */
   #confirmedAt = -Infinity;
   #comparedAt = -Infinity;
-  #apiAwayAt = performance.now();
+  #storageAwayAt = performance.now();
   #firstReceivedAt = Infinity;
   #startMs = START_MS;
   /** Releases before 0.3 confirm nothing. */
@@ -79,7 +81,6 @@ export class EndpointConfirmation {
   /** Call after each of the above, and as time passes. */
   update(): void {
     const before = this.#pods;
-    if (!this.options.isApiLive()) this.#apiAwayAt = performance.now();
     if (this.#digest !== undefined) this.#pods = this.#decide(performance.now());
     this.#logChange(before, this.#pods);
   }
@@ -99,10 +100,20 @@ export class EndpointConfirmation {
       this.#expectsConfirmations = true;
       return table;
     }
-    if (!this.#expectsConfirmations || this.#confirmedAt > Math.max(this.#comparedAt, now - timeoutMs)) return 'all';
-    if (this.#pods === undefined) return now < this.#firstReceivedAt + this.#startMs ? undefined : 'none';
-    // While the API server is away, the rules for cluster IPs are as old as the publication, so that time does not count.
-    return now < Math.max(this.#comparedAt, this.#apiAwayAt) + timeoutMs ? this.#pods : 'none';
+    return this.#expectsConfirmations ? this.#decideAlone(now) : 'all';
+  }
+
+  /** While the cluster cannot change, no other Pod can get an address, so that time does not count. */
+  #decideAlone(now: number): ConfirmedPods | undefined {
+    const { timeoutMs, storage } = this.options;
+    const pods = this.#confirmedAt > Math.max(this.#comparedAt, now - timeoutMs) ? 'all' : this.#pods;
+    if (pods === undefined) return now < this.#firstReceivedAt + this.#startMs ? undefined : 'none';
+    if (pods === 'none') return pods;
+
+    const state = storage();
+    if (state === 'away') this.#storageAwayAt = now;
+    const isOverdue = now >= Math.max(this.#confirmedAt, this.#comparedAt, this.#storageAwayAt) + timeoutMs;
+    return isOverdue && state === 'working' ? 'none' : pods;
   }
 
   #logChange(before: ConfirmedPods | undefined, pods: ConfirmedPods | undefined): void {

@@ -1,3 +1,4 @@
+import { currentVersion } from '../../cluster/client/list-objects.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import type { Heartbeat } from '../publish/heartbeat.js';
 import type { OccurrenceIndex } from '../publish/published-occurrence.js';
@@ -11,6 +12,7 @@ import { HeartbeatWatch } from './heartbeat-watch.js';
 import { OccurrenceFollower, type OccurrenceFollowerOptions } from './occurrence-follower.js';
 import { PublicationOrder } from './publication-order.js';
 import { SecretSource } from './secret-source.js';
+import { StorageProbe } from './storage-probe.js';
 
 export interface SubscriptionOptions
   extends Omit<StreamClientOptions, 'query' | 'onChange'>, Pick<OccurrenceFollowerOptions, 'apply'> {
@@ -23,6 +25,7 @@ export interface SubscriptionOptions
 
 /** The stream's interval is one second with the default timeout. */
 const INTERVALS_PER_TIMEOUT = 60;
+const PROBES_PER_TIMEOUT = 12;
 
 /** Connects a proxy's follower to all that it can hear: the stream, the published Secrets and the heartbeat. */
 export class Subscription {
@@ -31,6 +34,7 @@ export class Subscription {
   readonly #secrets: SecretSource;
   readonly #source: CombinedSource;
   readonly #heartbeats: HeartbeatWatch;
+  readonly #storage: StorageProbe;
   readonly #order: PublicationOrder;
   readonly #confirmation: EndpointConfirmation | undefined;
   readonly #timer: NodeJS.Timeout;
@@ -44,13 +48,17 @@ export class Subscription {
     const stream = new StreamClient({ ...options, query, onChange: (state) => this.#onStream(state) });
     const secrets = new SecretSource(options, () => this.#onIndex());
     const order = new PublicationOrder(timeoutMs);
+    this.#storage = new StorageProbe({
+      read: (signal) => currentVersion(options.client, secrets.reflector.target, signal),
+      intervalMs: timeoutMs / PROBES_PER_TIMEOUT,
+    });
     const confirmation =
       options.confirmation &&
       new EndpointConfirmation({
         ...options.confirmation,
         timeoutMs,
         endpoints: () => stream.endpoints(),
-        isApiLive: () => secrets.reflector.isLive || secrets.reflector.lacksPermission,
+        storage: () => this.#storage.state(),
         log,
       });
     this.#source = new CombinedSource({
@@ -129,6 +137,7 @@ export class Subscription {
 
   async close(): Promise<void> {
     clearInterval(this.#timer);
+    this.#storage.close();
     const parts = [this.follower, this.#stream, this.#secrets.reflector, this.#heartbeats.reflector];
     await Promise.all(parts.map((part) => part.close()));
   }

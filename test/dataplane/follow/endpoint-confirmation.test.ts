@@ -8,12 +8,12 @@ const TABLE = new Map();
 
 /** A proxy that has read the publication "old", and a heartbeat from before its start. */
 function proxy(wasConfirmed, first = { time: 0, digest: 'old', ageMs: 0 }) {
-  const world = { isApiLive: true, table: undefined, changes: [] };
+  const world = { storage: 'working', table: undefined, changes: [] };
   const confirmation = new EndpointConfirmation({
     wasConfirmed,
     timeoutMs: 60_000,
     endpoints: () => world.table,
-    isApiLive: () => world.isApiLive,
+    storage: () => world.storage,
     log: { info() {}, warn() {} },
   });
   confirmation.received('old');
@@ -110,12 +110,21 @@ describe('a running proxy', () => {
     expect(world.changes).toEqual([TABLE, 'none']);
   });
 
-  it('keeps them while the API server is away, and gives the leader time to return', () => {
+  it('keeps them while the control plane is away, and gives the leader time to return', () => {
     const world = proxy(true);
-    world.isApiLive = false;
+    world.storage = 'away';
     world.pass(3_600);
-    world.isApiLive = true;
-    world.pass(50);
+    world.storage = 'working';
+    world.pass(59);
+    expect(world.changes).toEqual([]);
+    world.pass(1);
+    expect(world.changes).toEqual(['none']);
+  });
+
+  it('keeps them until it knows that the cluster can change', () => {
+    const world = proxy(true);
+    world.storage = 'unknown';
+    world.pass(100);
     expect(world.changes).toEqual([]);
   });
 });

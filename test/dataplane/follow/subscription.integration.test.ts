@@ -115,6 +115,28 @@ it("disables only a withdrawn address by another server's watch, and all once no
   ]);
 }, 60_000);
 
+it.each([
+  ['hangs', () => undefined, list(1, [])],
+  ['is dead', refusal(500), refusal(403)],
+])('keeps its addresses while etcd %s behind a live watch', async (_, failure, recovery) => {
+  await start(900);
+  await runs('first');
+  let probes = 0;
+  api.probe = (...request) => {
+    probes++;
+    failure(...request);
+  };
+  for (const server of [leader, standby]) server.isLive = false;
+  await until(() => probes > 1);
+  leader.stream.close();
+  await until(() => subscription.leaderProblem !== undefined);
+  expect(subscription.endpointProblem).toBeUndefined();
+  expect(history()).toEqual(['first']);
+
+  api.probe = recovery;
+  await runs('first.unconfirmed');
+});
+
 it('does not disable the new Pods of a publication that no leader confirms', async () => {
   leader.isLive = false;
   await start(600_000);
