@@ -13,6 +13,7 @@ export interface LoadHooks {
 /** The release that HAProxy is loading. A link beside `current` keeps it on disk while newer ones are published. */
 export class LoadingRelease {
   #changes: readonly FileChange[] | undefined = [];
+  #isNewest = true;
 
   private constructor(
     readonly path: string,
@@ -36,7 +37,13 @@ export class LoadingRelease {
     return this.#changes;
   }
 
+  /** Its name does not tell: a follower writes one occurrence again whenever it disables other servers. */
+  get isNewest(): boolean {
+    return this.#isNewest;
+  }
+
   published(changes: readonly FileChange[] | undefined): void {
+    this.#isNewest = false;
     this.#changes = mergeChanges(this.#changes, changes);
   }
 }

@@ -196,7 +196,7 @@ export class ProxyUpdater implements Reloader {
     const release = this.#loadingRelease;
     if (release === undefined) return;
     await this.options.runtime?.loaded(release.path);
-    this.#remaining = release.occurrence === this.#published ? undefined : await this.#update(release.changes, signal);
+    this.#remaining = release.isNewest ? undefined : await this.#update(release.changes, signal);
   }
 
   #confirmLoad(): void {
