@@ -99,9 +99,14 @@ export class Coordinator {
     return this.#publishedIn?.aborted === false;
   }
 
-  /** How long the oldest change has been waiting for a cycle to succeed. */
+  /** When the oldest change arrived that is waiting for a cycle to succeed. */
+  get behindSince(): number | undefined {
+    return this.#unfinishedSince ?? this.#untakenSince;
+  }
+
+  /** How long that change has been waiting. */
   get lagMs(): number {
-    const since = this.#unfinishedSince ?? this.#untakenSince;
+    const since = this.behindSince;
     return since === undefined ? 0 : Math.round(performance.now() - since);
   }
 

@@ -3,6 +3,8 @@ import type { DecodedReview } from '../../admission/decode-review.js';
 import type { Cluster, ClusterSink } from '../../cluster/cluster.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { EndpointIndex } from '../../dataplane/stream/endpoint-table.js';
+import type { Withdrawal } from '../../dataplane/stream/messages.js';
+import { WithdrawalLog } from '../../dataplane/stream/withdrawal-log.js';
 import type { ReconcileReport } from '../../reconcile/coordinator.js';
 import type { ClusterReports } from '../cluster-reports.js';
 import { Owners, type OwnNames } from '../outage/owners.js';
@@ -74,6 +76,11 @@ export class Iteration {
     return coordinator.hasPublished && !isBlind ? coordinator.lagMs : undefined;
   }
 
+  /** The addresses that the proxies should stop using before the next publication. */
+  get withdrawals(): readonly Withdrawal[] | undefined {
+    return this.endpoints?.withdrawals?.overdue;
+  }
+
   /** Starts the watches and the render thread. Nothing is rendered before `start`, or published before `lead`. */
   static async open(options: IterationOptions): Promise<Iteration> {
     const { config, cluster, log, reports, routeReports, applyCache } = options;
@@ -81,17 +88,21 @@ export class Iteration {
     const early: ((runtime: Runtime) => void)[] = [];
     let dispatch = (deliver: (runtime: Runtime) => void): void => void early.push(deliver);
     const owners = new Owners(config);
-    const endpoints = options.publishTo === undefined ? undefined : endpointIndexFor(config);
+    const withdrawals = new WithdrawalLog(() => options.publishTo?.forEach((target) => target.announce?.()));
+    const endpoints = options.publishTo === undefined ? undefined : endpointIndexFor(config, withdrawals);
     const references = new SettingReferences(config);
-    const observers = [owners, endpoints, applyCache, references];
+    const observers = [owners, applyCache, references];
+    // The endpoints come last, so that no unpublished withdrawal is older than the coordinator's `behindSince`.
     const sink: ClusterSink = {
       listed: (part, changes) => {
         for (const observer of observers) observer?.listed(part, changes);
         dispatch(({ coordinator }) => coordinator.relist(part, changes));
+        endpoints?.listed(part, changes);
       },
       changed: (changes) => {
         for (const observer of observers) observer?.changed(changes);
         dispatch(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes)));
+        endpoints?.changed(changes);
       },
     };
     const { synced } = await cluster.watch(log, reports?.before(sink) ?? sink);
@@ -110,6 +121,7 @@ export class Iteration {
         isOnTrial: () => iteration.isOnTrial,
         ...(reports === undefined ? {} : { outcome: reports }),
         onReconcile: (report) => {
+          withdrawals.forgetBefore(iteration.runtime.coordinator.behindSince ?? Infinity);
           if (report.result === 'published' || report.result === 'unchanged') routeReports?.published();
           options.onReconcile?.(report);
           iteration.onReport(report);
@@ -184,8 +196,8 @@ export class Iteration {
 }
 
 /** The shipped templates' watch comes first. An on-demand store's watch has no endpoints. */
-function endpointIndexFor({ watchedResources }: RenderConfig): EndpointIndex | undefined {
+function endpointIndexFor({ watchedResources }: RenderConfig, withdrawals: WithdrawalLog): EndpointIndex | undefined {
   const watches = watchedResources.filter(({ kind, store }) => kind === 'EndpointSlice' && store !== 'onDemand');
   const watch = watches.find(({ alias, resource }) => alias === resource) ?? watches[0];
-  return watch && new EndpointIndex(watch.alias);
+  return watch && new EndpointIndex(watch.alias, withdrawals);
 }

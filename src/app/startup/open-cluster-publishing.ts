@@ -61,6 +61,7 @@ export async function openClusterPublishing(
     durable,
     termNumber: () => leaderTasks.termNumber,
     ageMs: () => iteration()?.publishedAgeMs,
+    withdrawals: () => iteration()?.withdrawals,
   });
 
   await listen(stream, flags, target, observers);

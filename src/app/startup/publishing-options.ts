@@ -20,7 +20,7 @@ export interface PublishFlags extends ReloadFlags {
 
 export interface PublishObservers extends ReloadObservers {
   readonly leaderTasks: Pick<LeaderTasks, 'eachTerm' | 'termNumber'>;
-  readonly iteration: () => Pick<Iteration, 'publishedAgeMs' | 'liveEndpoints'> | undefined;
+  readonly iteration: () => Pick<Iteration, 'publishedAgeMs' | 'liveEndpoints' | 'withdrawals'> | undefined;
   /** Takes what has to be closed at shutdown. */
   readonly onOpen: (part: Opened['watches'][number]) => void;
 }

@@ -6,8 +6,9 @@ import { Notifier } from '../../util/notifier.js';
 import { messageOf } from '../../util/system-error.js';
 import type { Publication } from '../publish/publication.js';
 import type { OccurrenceIndex } from '../publish/published-occurrence.js';
+import type { Withdrawal } from '../stream/messages.js';
 import { OccurrenceDecoder } from './occurrence-decoder.js';
-import { type ConfirmedPods, UNCONFIRMED, withConfirmedPods } from './without-pod-addresses.js';
+import { type ConfirmedPods, releaseSuffix, withConfirmedPods } from './without-pod-addresses.js';
 
 export interface OccurrenceSource {
   /** The occurrence to run. It is the same object for as long as it does not change. */
@@ -23,6 +24,8 @@ export interface OccurrenceFollowerOptions {
   readonly source: OccurrenceSource;
   /** The Pod addresses to use of the occurrence that was received last. Nothing is applied while that is undefined. */
   readonly confirmedPods: () => ConfirmedPods | undefined;
+  /** What a leader has withdrawn from an occurrence. It is the same object for as long as it does not change. */
+  readonly withdrawals?: ((digest: string) => readonly Withdrawal[] | undefined) | undefined;
   /** Applies a complete occurrence. Calls do not overlap, and a failed one is retried. */
   readonly apply: (publication: Publication, index: OccurrenceIndex) => Promise<void>;
   readonly log: Pick<Logger, 'info' | 'warn'>;
@@ -31,6 +34,7 @@ export interface OccurrenceFollowerOptions {
 interface Applied {
   readonly index: OccurrenceIndex;
   readonly pods: ConfirmedPods;
+  readonly withdrawals: readonly Withdrawal[] | undefined;
   /** The digest of haproxy.cfg, if servers had to be disabled in it. */
   readonly variant: string | undefined;
 }
@@ -76,7 +80,7 @@ export class OccurrenceFollower {
   /** Call when the source or the confirmation may have changed. Only a change ends the wait after a failure. */
   refresh(): void {
     const { source, confirmedPods } = this.options;
-    const inputs = [source.newest(), source.problem, confirmedPods()];
+    const inputs = [source.newest(), source.problem, confirmedPods(), this.#withdrawals];
     if (inputs.every((input, at) => input === this.#inputs[at])) return;
     this.#inputs = inputs;
     this.#changed.notify();
@@ -86,6 +90,10 @@ export class OccurrenceFollower {
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#work;
+  }
+
+  get #withdrawals(): readonly Withdrawal[] | undefined {
+    return this.#received && this.options.withdrawals?.(this.#received.index.digest);
   }
 
   async #run(): Promise<void> {
@@ -120,17 +128,18 @@ export class OccurrenceFollower {
     if (this.#received === undefined || pods === undefined || this.#closing.signal.aborted) return;
     const { index } = this.#received;
     const before = this.#isWritten ? this.#applied : undefined;
-    if (index === before?.index && pods === before.pods) return;
+    const withdrawals = this.#withdrawals;
+    if (index === before?.index && pods === before.pods && withdrawals === before.withdrawals) return;
 
-    const { publication, variant } = await withConfirmedPods(this.#received.publication, pods);
+    const { publication, variant } = await withConfirmedPods(this.#received.publication, pods, withdrawals);
     const isNew = index.digest !== before?.index.digest;
     if (isNew || variant !== before.variant) {
-      const suffix = variant === undefined && pods !== 'none' ? '' : UNCONFIRMED;
+      const suffix = releaseSuffix(pods, variant);
       this.#isWritten = false;
       await apply(publication, { ...index, occurrence: index.occurrence + suffix });
       this.#isWritten = true;
     }
-    this.#applied = { index, pods, variant };
+    this.#applied = { index, pods, withdrawals, variant };
     const { occurrence, digest } = index;
     if (isNew) log.info({ occurrence, digest: digest.slice(0, 16) }, 'published configuration written');
     this.#resolveTaken();

@@ -8,6 +8,7 @@ import type { ServerPool } from '../stream/server-pool.js';
 import { StreamClient, type StreamClientOptions } from '../stream/stream-client.js';
 import { CombinedSource } from './combined-source.js';
 import { EndpointConfirmation, WITHOUT_PODS } from './endpoint-confirmation.js';
+import { HeardWithdrawals } from './heard-withdrawals.js';
 import { HeartbeatWatch } from './heartbeat-watch.js';
 import { OccurrenceFollower, type OccurrenceFollowerOptions } from './occurrence-follower.js';
 import { PublicationOrder } from './publication-order.js';
@@ -37,6 +38,7 @@ export class Subscription {
   readonly #storage: StorageProbe;
   readonly #order: PublicationOrder;
   readonly #confirmation: EndpointConfirmation | undefined;
+  readonly #withdrawals = new HeardWithdrawals();
   readonly #timer: NodeJS.Timeout;
   readonly #logged = new LogDeduplicator();
   #stored: OccurrenceIndex | undefined;
@@ -71,6 +73,7 @@ export class Subscription {
     this.follower = new OccurrenceFollower({
       source: this.#source,
       confirmedPods: () => (confirmation === undefined ? 'all' : confirmation.pods),
+      withdrawals: confirmation && ((digest) => this.#withdrawals.of(digest)),
       apply,
       log,
     });
@@ -165,11 +168,12 @@ export class Subscription {
   }
 
   #onStream(state: KnownState | undefined): void {
-    const { index, ageMs } = state ?? {};
+    const { index, ageMs, withdrawals } = state ?? {};
     if (index !== undefined) {
       this.#leaderStreamedAt = performance.now();
       this.#source.leaderConnected();
       this.#order.claimed(index);
+      this.#withdrawals.heard(index.digest, withdrawals);
       if (ageMs !== undefined) this.#confirmation?.confirmed({ digest: index.digest, ageMs });
     }
     this.#update();
@@ -186,6 +190,9 @@ export class Subscription {
     const index = this.#stored;
     if (isNew && index && (heartbeat?.digest ?? index.digest) === index.digest) this.#order.claimed(index);
     this.#confirmation?.heard(heartbeat, isNew);
+    // A heartbeat can arrive late, so the stream knows better.
+    if (isNew && heartbeat?.digest !== undefined && !this.#hasLeader)
+      this.#withdrawals.confirmed({ digest: heartbeat.digest, ageMs: heartbeat.ageMs });
     this.#update();
   }
 

@@ -1,5 +1,5 @@
 import { setLast } from '../../util/set-last.js';
-import type { ServerState } from '../stream/messages.js';
+import type { ServerState, Withdrawal } from '../stream/messages.js';
 import type { StreamServer } from '../stream/stream-server.js';
 import type { DurableCopy, PackedOccurrence, PackedPart } from './durable-copy.js';
 import { digestWithoutPods } from './endpoint-churn.js';
@@ -16,6 +16,8 @@ export interface ClusterPublisherOptions {
   readonly termNumber: () => number | undefined;
   /** How long ago the newest publication had the cluster's endpoints. Undefined if that is unknown. */
   readonly ageMs: () => number | undefined;
+  /** The addresses that it should no longer have. */
+  readonly withdrawals: () => readonly Withdrawal[] | undefined;
 }
 
 /** Replaced parts stay up to this size, for followers that are still fetching an earlier publication. */
@@ -40,7 +42,12 @@ export class ClusterPublisher implements PublishTarget {
   get announcement(): ServerState['publication'] {
     const { index } = this;
     if (index === undefined || index.position?.term !== this.options.termNumber()) return undefined;
-    return { index: indexText(index), ageMs: this.options.ageMs() };
+    const withdrawals = this.options.withdrawals();
+    return {
+      index: indexText(index),
+      ageMs: this.options.ageMs(),
+      withdrawals: withdrawals?.length ? withdrawals : undefined,
+    };
   }
 
   /** What the heartbeat says of the Secrets. */
@@ -66,6 +73,10 @@ export class ClusterPublisher implements PublishTarget {
     stream.announce();
     if (stream.hasFollowers) durable.writeInBackground(packed);
     else await durable.writeNow(packed);
+  }
+
+  announce(): void {
+    if (this.options.termNumber() !== undefined) this.options.stream.announce();
   }
 
   isIntact(signal: AbortSignal): Promise<boolean> {

@@ -7,6 +7,8 @@ export interface PublishTarget {
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<unknown>;
   /** Whether the last publication still exists. */
   isIntact(signal: AbortSignal): Promise<boolean>;
+  /** Tells its readers that the withdrawals from that publication have changed. */
+  announce?(): void;
 }
 
 /** Publishes to the directory and to each target at the same time. If one fails, the caller repeats the whole publication. */

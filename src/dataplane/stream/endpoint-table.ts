@@ -1,18 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
-import type { EndpointSlice } from '../../cluster/client/endpoint-slices.js';
 import type { ClusterSink } from '../../cluster/cluster.js';
 import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
+import { changedAddresses, sliceAddresses, type SliceAddresses, stateIn } from './slice-addresses.js';
+import type { WithdrawalLog } from './withdrawal-log.js';
 
 /** The IP addresses that serve, by NAMESPACE/SERVICE, and those of all its Services by NAMESPACE. */
 export type EndpointTable = ReadonlyMap<string, ReadonlySet<string>>;
-
-interface LabelledSlice extends EndpointSlice {
-  readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
-}
 
 /** One row for each EndpointSlice: namespace, Service and addresses. */
 const rowsSchema = z.array(z.tuple([z.string(), z.string(), z.array(z.string())]));
@@ -21,15 +18,19 @@ const REPACK_MS = 250;
 
 /** Keeps a server's EndpointTable straight from its watch, so that it needs neither the render thread nor the checker. */
 export class EndpointIndex implements ClusterSink {
-  /** The JSON of each row, by the slice's NAMESPACE/NAME. */
-  readonly #rows = new Map<string, string>();
+  /** By the slice's NAMESPACE/NAME. */
+  readonly #slices = new Map<string, SliceAddresses>();
+  readonly #byService = new Map<string, readonly SliceAddresses[]>();
   #hasChanged = true;
   #version = '';
   #versionAt = -Infinity;
   #packed: Promise<Buffer> | undefined;
 
   /** @param alias The watch of EndpointSlices. */
-  constructor(readonly alias: string) {}
+  constructor(
+    readonly alias: string,
+    readonly withdrawals?: WithdrawalLog,
+  ) {}
 
   /** Changes with the table. */
   version(): string {
@@ -46,37 +47,65 @@ export class EndpointIndex implements ClusterSink {
   async packed(): Promise<Buffer> {
     const outdated = this.#hasChanged ? this.#version : undefined;
     while (this.version() === outdated) await delay(Math.max(1, this.#versionAt + REPACK_MS - performance.now()));
-    return (this.#packed ??= promisify(gzip)(`[${[...this.#rows.values()].join()}]`));
+    return (this.#packed ??= promisify(gzip)(JSON.stringify([...this.#slices.values()].map(rowOf))));
   }
 
   listed({ alias, namespace }: ListedPart, changes: readonly ObjectChange[]): void {
     if (alias !== this.alias) return;
-    for (const key of this.#rows.keys()) {
-      if (namespace === undefined || key.startsWith(`${namespace}/`)) this.#rows.delete(key);
-    }
-    this.#hasChanged = true;
     this.changed(changes);
+    const listed = new Set(changes.map(keyOf));
+    for (const [key, slice] of this.#slices) {
+      const isCovered = namespace === undefined || slice.namespace === namespace;
+      if (isCovered && !listed.has(key)) this.#replace(key, undefined);
+    }
   }
 
   changed(changes: readonly ObjectChange[]): void {
-    for (const { alias, namespace, name, text } of changes) {
+    for (const change of changes) {
+      const { alias, namespace, text } = change;
       if (alias !== this.alias) continue;
-      const key = `${namespace}/${name}`;
-      const row = text === undefined ? undefined : rowOf(namespace, JSON.parse(text) as LabelledSlice);
-      this.#hasChanged ||= row !== this.#rows.get(key);
-      if (row === undefined) this.#rows.delete(key);
-      else this.#rows.set(key, row);
+      this.#replace(keyOf(change), text === undefined ? undefined : sliceAddresses(namespace, text));
+    }
+  }
+
+  #replace(key: string, slice: SliceAddresses | undefined): void {
+    const before = this.#slices.get(key);
+    if (isDeepStrictEqual(before, slice)) return;
+    this.#hasChanged = true;
+    if (slice === undefined) this.#slices.delete(key);
+    else this.#slices.set(key, slice);
+
+    if (before && slice && serviceOf(before) === serviceOf(slice)) {
+      this.#replaceInService(serviceOf(slice), before, slice);
+      return;
+    }
+    if (before) this.#replaceInService(serviceOf(before), before, undefined);
+    if (slice) this.#replaceInService(serviceOf(slice), undefined, slice);
+  }
+
+  /** An address can be in several slices of its Service, as when it moves from one to another. */
+  #replaceInService(service: string, before: SliceAddresses | undefined, after: SliceAddresses | undefined): void {
+    const slices = (this.#byService.get(service) ?? []).filter((slice) => slice !== before);
+    if (after !== undefined) slices.push(after);
+    if (slices.length === 0) this.#byService.delete(service);
+    else this.#byService.set(service, slices);
+
+    for (const address of changedAddresses(before, after)) {
+      this.withdrawals?.record(service, address, stateIn(slices, address));
     }
   }
 }
 
-/** A terminating Pod that still serves keeps its address, as in the shipped templates. */
-function rowOf(namespace: string, { metadata, endpoints }: LabelledSlice): string {
-  const serving = (endpoints ?? []).filter(
-    ({ conditions = {} }) => conditions.ready !== false || (conditions.serving ?? conditions.terminating) === true,
-  );
-  const service = metadata?.labels?.['kubernetes.io/service-name'] ?? '';
-  return JSON.stringify([namespace, service, serving.flatMap(({ addresses }) => addresses?.[0] ?? [])]);
+function keyOf({ namespace, name }: ObjectChange): string {
+  return `${namespace}/${name}`;
+}
+
+function serviceOf({ namespace, service }: SliceAddresses): string {
+  return `${namespace}/${service}`;
+}
+
+function rowOf({ namespace, service, states }: SliceAddresses): z.infer<typeof rowsSchema>[number] {
+  return [namespace, service, [...states.keys()]];
 }
 
 export async function unpackEndpoints(packed: Buffer): Promise<EndpointTable> {

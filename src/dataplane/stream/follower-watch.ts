@@ -50,6 +50,6 @@ export class FollowerWatch {
     const { publication } = state;
     const isRepeated = publication !== undefined && publication.index === this.#sentIndex;
     this.#sentIndex = publication?.index;
-    this.stream.write(lineOf(isRepeated ? { ...state, publication: { ageMs: publication.ageMs } } : state));
+    this.stream.write(lineOf(isRepeated ? { ...state, publication: { ...publication, index: undefined } } : state));
   }
 }

@@ -21,6 +21,10 @@ export const watchQuerySchema = z.object({
 });
 export type WatchQuery = z.infer<typeof watchQuerySchema>;
 
+/** NAMESPACE/SERVICE, an IP address of it that is no longer ready, and its state. A terminating Pod still serves. */
+const withdrawalSchema = z.tuple([z.string(), z.string(), z.enum(['terminating', 'gone'])]);
+export type Withdrawal = z.infer<typeof withdrawalSchema>;
+
 export const serverStateSchema = z.object({
   /** Present while the server leads and has published. */
   publication: z
@@ -29,6 +33,8 @@ export const serverStateSchema = z.object({
       index: z.string().optional(),
       /** It had the cluster's endpoints this long ago. Left out if the leader cannot tell. */
       ageMs: z.number().min(0).optional(),
+      /** It may still have these addresses, oldest first. Left out if there are none, and by releases up to 0.5. */
+      withdrawals: z.array(withdrawalSchema).readonly().optional(),
     })
     .optional(),
   /** Changes with the server's EndpointTable. Left out unless its watch of EndpointSlices is live. */

@@ -8,7 +8,14 @@ import type { FollowerReport } from '../follow/followers.js';
 import { type OccurrenceIndex, parseIndex } from '../publish/published-occurrence.js';
 import type { HostAndPort } from './address.js';
 import { SERVER_NAME, type StreamTls } from './credentials.js';
-import { lineOf, serverStateSchema, SILENT_INTERVALS, WATCH_PATH, type WatchQuery } from './messages.js';
+import {
+  lineOf,
+  serverStateSchema,
+  SILENT_INTERVALS,
+  WATCH_PATH,
+  type WatchQuery,
+  type Withdrawal,
+} from './messages.js';
 
 export interface ServerConnectionOptions {
   readonly address: HostAndPort;
@@ -24,6 +31,7 @@ export interface KnownState {
   /** Of its publication, if it leads. */
   readonly index: OccurrenceIndex | undefined;
   readonly ageMs: number | undefined;
+  readonly withdrawals: readonly Withdrawal[] | undefined;
   readonly endpointsVersion: string | undefined;
   /** When this follower first saw that version. */
   readonly endpointsChangedAt: number;
@@ -133,6 +141,7 @@ export class ServerConnection {
     this.state = {
       index: publication && index,
       ageMs: publication?.ageMs,
+      withdrawals: publication?.withdrawals,
       endpointsVersion,
       endpointsChangedAt: hasSameEndpoints ? before.endpointsChangedAt : performance.now(),
     };

@@ -77,7 +77,7 @@ export class StreamServer {
     this.#disconnect();
   }
 
-  /** Tells all followers of a new publication. */
+  /** Tells all followers of a new publication, or of withdrawals from it. */
   announce(): void {
     for (const watch of this.#watches) watch.send();
   }

@@ -119,14 +119,15 @@ it.each([
   ['hangs', () => undefined, list(1, [])],
   ['is dead', refusal(500), refusal(403)],
 ])('keeps its addresses while etcd %s behind a live watch', async (_, failure, recovery) => {
-  await start(900);
-  await runs('first');
   let probes = 0;
   api.probe = (...request) => {
     probes++;
     failure(...request);
   };
+  await start(900);
+  await runs('first');
   for (const server of [leader, standby]) server.isLive = false;
+  probes = 0;
   await until(() => probes > 1);
   leader.stream.close();
   await until(() => subscription.leaderProblem !== undefined);
@@ -135,6 +136,23 @@ it.each([
 
   api.probe = recovery;
   await runs('first.unconfirmed');
+});
+
+it('disables what the leader withdraws until it returns, and no Pod that the other server has yet to see', async () => {
+  // With this timeout, only announcements arrive, and no table is fetched.
+  await start(3_600_000);
+  await runs('first');
+  leader.see({ web: ['10.0.0.1'], api: ['10.0.0.3', '10.0.0.9'] });
+  await runs('first.withdrawn');
+  expect(subscription.endpointProblem).toBeUndefined();
+
+  await leader.publish('late', configOf({ ...PODS, api: ['10.0.0.3', '10.0.0.9'] }));
+  await runs('late.withdrawn');
+  expect(disabled()).toEqual(['10.0.0.2:80']);
+
+  leader.see({ web: PODS.web });
+  await runs('late');
+  expect(history()).toEqual(['first', 'first.withdrawn', 'late.withdrawn', 'late']);
 });
 
 it('does not disable the new Pods of a publication that no leader confirms', async () => {

@@ -58,6 +58,38 @@ it.each([
   expect(disablePodServers(config.replaceAll('!', ''), TABLE)).toBe(config.replaceAll('!', ' disabled'));
 });
 
+/** Pods are named by the last number of their address, and the last resort is 0. */
+function disabledBy(
+  states,
+  { pods = [1, 2, 3, 4], lastResort = '10.96.0.1', confirmed = 'all', service = 'shop/web' },
+) {
+  const config = [
+    'backend shop_site',
+    '  # endpoints of shop/web',
+    ...pods.map((pod) => `  server pod_${pod} 10.0.0.${pod}:80`),
+    `  server last-resort_0 ${lastResort}:80`,
+  ].join('\n');
+  const withdrawals = states.map(([pod, state]) => [service, `10.0.0.${pod}`, state]);
+  const result = disablePodServers(config, confirmed, withdrawals);
+  return [...result.matchAll(/_(\d) \S+ disabled$/gm)].map(([, pod]) => Number(pod));
+}
+
+const gone = (...pods) => pods.map((pod) => [pod, 'gone']);
+const terminating = (...pods) => pods.map((pod) => [pod, 'terminating']);
+
+it.each([
+  ['keeps the sessions of the last Pod', gone(1, 2, 3), {}, [1, 2, 3]],
+  ['keeps an address that another Service has lost', gone(1), { service: 'blog/web' }, []],
+  ['disables a last resort that repeats the Pod', gone(1), { lastResort: '10.0.0.1' }, [1, 0]],
+  ['disables a terminating Pod', terminating(2), {}, [2]],
+  ['keeps the only Pod while it serves', terminating(1), { pods: [1] }, []],
+  ['keeps half of the Pods while they serve', terminating(4, 3, 1), {}, [3, 4]],
+  ['counts the Pods that are gone against that half', [...gone(1), ...terminating(2, 3)], {}, [1, 2]],
+  ['believes a table in which the Pod has returned', gone(1), { pods: [1], confirmed: TABLE }, []],
+])("with a leader's withdrawals, %s", (_, states, options, expected) => {
+  expect(disabledBy(states, options)).toEqual(expected);
+});
+
 it('differs from the publication in haproxy.cfg alone', async () => {
   const plain = publicationOf(['haproxy.cfg', 'other'].map((name) => ({ name, text: PUBLISHED, sensitive: false })));
   const held = new Map((await plain.list()).files.map((file) => [file.name, file]));

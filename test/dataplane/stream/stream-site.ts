@@ -5,6 +5,7 @@ import { publicationOf } from '../../../src/dataplane/publish/publication.js';
 import { tlsOf } from '../../../src/dataplane/stream/credentials.js';
 import { EndpointIndex } from '../../../src/dataplane/stream/endpoint-table.js';
 import { StreamServer } from '../../../src/dataplane/stream/stream-server.js';
+import { WithdrawalLog } from '../../../src/dataplane/stream/withdrawal-log.js';
 
 export const log = pino({ level: 'silent' });
 
@@ -29,7 +30,8 @@ export class TestServer {
   term = undefined;
   isLive = true;
   stored = [];
-  endpoints = new EndpointIndex('endpointslices');
+  withdrawals = new WithdrawalLog(() => this.publisher.announce());
+  endpoints = new EndpointIndex('endpointslices', this.withdrawals);
   stream = new StreamServer({
     publication: () => this.publisher.announcement,
     part: (digest) => this.publisher.part(digest),
@@ -47,6 +49,7 @@ export class TestServer {
     }),
     termNumber: () => this.term,
     ageMs: () => (this.isLive ? 0 : undefined),
+    withdrawals: () => this.withdrawals.overdue,
   });
 
   async start(generations) {
