@@ -53,6 +53,7 @@ it('lets only the listed modules know the shipped templates', () => {
     'config/extends/taken-names.ts',
     'config/settings/check-settings.ts',
     'config/settings/http-settings.ts',
+    'dataplane/follow/pod-servers.ts',
     'dataplane/follow/without-pod-addresses.ts',
     'dataplane/handover/prepare-reload.ts',
     'dataplane/handover/request-handover.ts',
