@@ -1,5 +1,5 @@
-import { execFile, spawn } from 'node:child_process';
-import { symlinkSync } from 'node:fs';
+import { execFile, fork, spawn } from 'node:child_process';
+import { readFileSync, symlinkSync } from 'node:fs';
 import type { Agent } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -18,10 +18,12 @@ const PROBE_MS = 5_000;
 export interface SmallProxy {
   /** Of its processes and socket buffers, in percent of the limit. */
   memoryShare(): Promise<number>;
+  /** The most that its processes have had, without socket buffers. */
+  peakShare(): number;
   stop(): void;
 }
 
-/** Runs start-haproxy.sh with the limits of a small container. */
+/** Runs start-haproxy.sh with the limits of a small container, and the follower's memory guard in a process beside it. */
 export function startSmallProxy(release: string): SmallProxy {
   const scratch = makeScratch();
   const output = scratch.folder('output');
@@ -29,9 +31,12 @@ export function startSmallProxy(release: string): SmallProxy {
   const script = [join(PROJECT_ROOT, 'deploy/chart/files/start-haproxy.sh'), output, join(output, 's'), 'haproxy'];
   const env = { ...process.env, HAPROXY_MEMORY: String(MEMORY_MIB * 2 ** 20) };
   const { pid = 0 } = spawn('sh', script, { env, stdio: 'ignore', detached: true });
+  const guard = fork(new URL('./guard-process.js', import.meta.url), [join(output, 's'), release], { execArgv: [] });
   return {
     memoryShare: async () => (100 * ((await usageOf([pid])).all.mib + (await socketMiB()))) / MEMORY_MIB,
+    peakShare: () => (100 * peakMiB(pid)) / MEMORY_MIB,
     stop() {
+      guard.kill();
       killGroup(pid);
       scratch.remove();
     },
@@ -55,6 +60,12 @@ export async function failureOf(
   });
   if (status === 200) return undefined;
   return status === 0 ? body : `status ${status}`;
+}
+
+function peakMiB(pid: number): number {
+  const ownKiB = Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0);
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+  return children.reduce((sum: number, child) => sum + peakMiB(Number(child)), ownKiB / 1024);
 }
 
 /** The kernel charges the buffers of HAProxy's sockets to its container: received, queued and reserved bytes. */

@@ -15,11 +15,15 @@ import { HTTP_PORT, HTTPS_PORT, POD_PORT } from './tls/traffic.js';
 interface Protocol {
   readonly name: string;
   readonly uploads: number;
+  /** Each batch starts when the last has reached the application or was refused. */
+  readonly batches?: number;
   /** Starts an upload on a new connection, and returns a function that ends it. */
   readonly start: (onAnswer: () => void) => () => unknown;
 }
 
 const BODY = Buffer.alloc(8 << 20, 'a');
+/** Headers leave less of a buffer to the body. */
+const COOKIE = 'session='.padEnd(4_000, 'a');
 const BATCHES = 20;
 const HOLD_MS = 5_000;
 const { host } = placeOf(0);
@@ -42,11 +46,13 @@ const HTTP2: Protocol = {
   uploads: 200,
   start(onAnswer) {
     const session = connect(`http://127.0.0.1:${HTTP_PORT}`, { maxSessionMemory: 100 }).on('error', String);
-    const upload = session.request({ ':method': 'PUT', ':path': PATH, ':authority': host });
+    const upload = session.request({ ':method': 'PUT', ':path': PATH, ':authority': host, cookie: COOKIE });
     upload.on('response', onAnswer).on('error', onAnswer).end(BODY);
     return () => session.destroy();
   },
 };
+
+const SUDDEN: Protocol = { ...HTTP2, name: 'sudden', uploads: 400, batches: 1 };
 
 const HTTP3: Protocol = {
   name: 'http3',
@@ -59,7 +65,7 @@ const HTTP3: Protocol = {
 };
 
 export async function uploadRows(): Promise<Row[]> {
-  const rows = [...(await rowsOf(HTTP1)), ...(await rowsOf(HTTP2))];
+  const rows = [...(await rowsOf(HTTP1)), ...(await rowsOf(HTTP2)), ...(await rowsOf(SUDDEN))];
   if (canTestHttp3()) return [...rows, ...(await rowsOf(HTTP3))];
   const names = ['overload-http3-upload-memory', 'overload-http3-upload-failed'];
   return [...rows, ...names.map((name) => skipped(name, 'needs an HAProxy with QUIC, and http3-client'))];
@@ -85,12 +91,15 @@ async function rowsOf(protocol: Protocol): Promise<Row[]> {
     while (stops.length < protocol.uploads) {
       const number = stops.length;
       stops.push(protocol.start(() => answered.add(number)));
-      if (stops.length % (protocol.uploads / BATCHES) !== 0) continue;
+      if (stops.length % (protocol.uploads / (protocol.batches ?? BATCHES)) !== 0) continue;
       await until(() => stalled + answered.size >= stops.length, 60_000, 'the uploads');
       await sample();
     }
     for (const end = performance.now() + HOLD_MS; performance.now() < end; await setTimeout(500)) await sample();
     if (stalled === 0) throw new Error('no upload has reached the application');
+
+    // The flood's peak can lie between two samples.
+    memory.push(proxy.peakShare());
 
     const prefix = `overload-${protocol.name}-upload`;
     const admitted = `${stalled} of ${protocol.uploads} stalled uploads admitted, with ${MEMORY_MIB} MiB`;

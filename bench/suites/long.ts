@@ -107,6 +107,8 @@ export const LONG_SUITES: Suites = {
       'overload-http1-upload-failed',
       'overload-http2-upload-memory',
       'overload-http2-upload-failed',
+      'overload-sudden-upload-memory',
+      'overload-sudden-upload-failed',
       'overload-http3-upload-memory',
       'overload-http3-upload-failed',
       'http2-own-connection-cpu',

@@ -111,10 +111,26 @@ export const HOP_HEADER = 'x-rendergate-hop';
 /** Once this variable is set, an old worker passes its requests to the new one. */
 export const HANDOVER_VARIABLE = 'proc.grace_ends';
 
+/** What the memory guard shares with settings/capacity.ts and settings/transfers.ts. */
+export const PROXY_LIMITS = {
+  memoryVariable: 'proc.memory_limit',
+  periodVariable: 'proc.period',
+  transferTable: 'downloads',
+  /** An entry of that table which counts a namespace's uploads and gRPC calls over HTTP/2 or HTTP/3. */
+  windowEntry: / key=([a-z\d-]+)(?:@\d+\+|~) .*conn_cur=(\d+)/g,
+  refusalVariables: {
+    downloads: 'proc.refused_downloads',
+    uploads: 'proc.refused_uploads',
+    connections: 'proc.refused_connections',
+    'namespace-connections': 'proc.refused_in_namespace',
+  },
+} as const;
+
 /** Appended to the path of the master socket. */
 export const SUFFIXES = {
   serverState: '.servers',
   statsSocket: '.stats',
+  limitsSocket: '.limits',
   latencySocket: '.latency',
   spanSocket: '.spans',
 };
@@ -217,7 +233,7 @@ export const TRUSTED_LIMIT =
 
 /** The start of a line with one of the sockets beside the master socket. */
 export const TRUSTED_SOCKET =
-  /^(\s*(?:bind|server [\w.:-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|https?|status|serving|stats|latency|spans|\d+-[\da-f]{12})"(?=[ ,])/;
+  /^(\s*(?:bind|server [\w.:-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|https?|status|serving|stats|limits|latency|spans|\d+-[\da-f]{12})"(?=[ ,])/;
 
 /** A port that the Pod declares, in a condition or at the end of an address. */
 export const POD_PORT = /(?<=[(:])"\$\{?RENDERGATE_(?:HTTPS?|STATUS)_PORT\}?"/g;

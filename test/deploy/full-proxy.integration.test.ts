@@ -50,7 +50,7 @@ describe('start-haproxy.sh', () => {
   });
 });
 
-describe('a proxy with little memory', () => {
+describe('a proxy with little memory, which no follower measures,', () => {
   const [CLIENTS, NAMESPACE, DOWNLOADS] = [30, 15, 8];
   const BLOG = { headers: { host: 'blog.test' } };
   const sockets: { destroy(): unknown }[] = [];

@@ -67,6 +67,10 @@ export class LiveSite {
     await this.deploy(output);
   }
 
+  stopUpdater(): void {
+    this.#updater?.close();
+  }
+
   /** Sends what needs no reload, and tells whether a reload is pending. */
   async publish(output: Output): Promise<boolean | undefined> {
     await this.#updater?.publish(String(this.#count++), () => this.#write(output), signal);

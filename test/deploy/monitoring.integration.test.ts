@@ -175,6 +175,7 @@ describe('a running server and proxy', () => {
       ['RendergateLimitPeerUnreachable', 'haproxy_backend_agg_server_status', '1x20', '1 1 0x18', ownersDown],
       ['RendergateProxyNearlyFull', 'haproxy_process_current_connections', '61x20', '61 61 60x18', haproxy],
       ['RendergateDownloadsRefused', 'haproxy_frontend_responses_denied_total', '0+1x20', '0 1x19', ', pod="proxy"'],
+      ['RendergateProxyRefusing', 'rendergate_proxy_refusals_total', '0+1x20', '0 1x19', ', limit="uploads"'],
     ];
     expect([...new Set(cases.map(([alert]) => alert))]).toEqual(rules.map(({ alert }) => alert));
     const tests = cases.map(([alert, metric, lasting = '1x20', brief = '1 1 0x18', labels = '']) => ({

@@ -96,7 +96,7 @@ async function admitted(upload: () => Promise<number>, most = 60): Promise<numbe
   return most;
 }
 
-describe('uploads that a Pod does not read', () => {
+describe('uploads, while no follower measures the memory,', () => {
   // Before HAProxy 3.0, they are not counted.
   const limited = (count: number): number => (hasCounters ? count : 60);
 

@@ -328,3 +328,15 @@ groups:
             {{ $labels.namespace }}/{{ $labels.pod }} answers some downloads with 503. Add replicas, or raise
             haproxy.resources.limits.memory.
           runbook: docs/guides/alerts.md#rendergatedownloadsrefused
+      - alert: RendergateProxyRefusing
+        # Downloads have the alert above.
+        expr: rate(rendergate_proxy_refusals_total{limit!="downloads"}[2m]) > 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: A proxy refuses traffic at one of its own limits.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} is at its limit for {{ $labels.limit }}. Add replicas, or raise
+            haproxy.resources.limits.memory.
+          runbook: docs/guides/alerts.md#rendergateproxyrefusing

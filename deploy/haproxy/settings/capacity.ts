@@ -66,7 +66,9 @@ export function limitLines(extraContext: ExtraContext, ownLines: string, bufferS
     'set-var proc.max_clients': (isDerived || 'maxconn' in maxconnWithReserve(extraContext)) && clients,
     // For the TCP services, TLSRoutes and TCPRoutes of one namespace.
     'set-var proc.max_per_namespace': `${clients},div(2)`,
-    // For all namespaces. One alone gets the downloads that fit in half of the memory. Uploads count as downloads.
+    'set-var proc.memory_limit': isDerived && `int(${MEMORY})`,
+    'set-var proc.period': 'int(0)',
+    // For the new transfers of all namespaces in one period. One alone gets the downloads that fit in half of it.
     'set-var proc.max_downloads': isDerived && `int(${MEMORY}),div(2),div(${downloadBytes}),mul(5),div(4)`,
     // The downloads that take as much memory as one window.
     'set-var proc.window_weight':
@@ -98,6 +100,11 @@ function windowBytes(ownLines: string, bufferSize: number): number {
   );
 }
 
+/** The last condition of a rule that refuses. It is always true, and counts for rendergate_proxy_refusals_total. */
+export function counted(limit: 'downloads' | 'uploads' | 'connections' | 'in_namespace'): SafeText {
+  return text`{ var(proc.refused_${limit},0),add(1),set-var(proc.refused_${limit}) -m found }`;
+}
+
 /**
  * At `maxconn`, HAProxy stops accepting on all sockets. So clients are refused earlier, and then connections to the
  * private sockets, which have no source address. Older versions can count only the connections of one frontend.
@@ -110,7 +117,7 @@ export function connectionLimitRules(): SafeText {
   acl is_full fe_conn,sub(proc.max_clients) gt 0
   acl is_reserve_full fe_conn,mul(4),div(5),sub(proc.max_clients) gt 0
 .endif
-  tcp-request connection reject if is_full { src -m found } || is_reserve_full
+  tcp-request connection reject if is_full { src -m found } ${counted('connections')} || is_reserve_full ${counted('connections')}
 `;
 }
 

@@ -5,6 +5,7 @@ import { fallbackMarker } from '../../dataplane/fallback/fallback-marker.js';
 import { startAwaiter } from '../../dataplane/handover/await-start.js';
 import { pinStartingRelease } from '../../dataplane/handover/starting-pin.js';
 import type { CutConnections } from '../../dataplane/reload/old-workers.js';
+import { MemoryGuard } from '../../dataplane/limits/memory-guard.js';
 import { ProxyUpdater } from '../../dataplane/reload/proxy-updater.js';
 import { parseReloadUrl } from '../../dataplane/reload/reload-url.js';
 import { createReloader, programOf, type ReloadTarget } from '../../dataplane/reload/reload.js';
@@ -54,9 +55,11 @@ export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadO
   if ('socket' in target) pinStartingRelease(flags.output, target.socket, log);
   const { registry } = observers;
   const routeMetrics = 'socket' in target ? new RouteMetrics(target, registry, log) : undefined;
+  const memoryGuard = 'socket' in target ? new MemoryGuard(target, registry, log) : undefined;
   const tracing = 'socket' in target ? new Tracing(target, registry, log) : undefined;
   const onRunning = (version: string): void => {
     routeMetrics?.poll();
+    memoryGuard?.poll();
     void tracing?.refresh();
     observers.onRunning(version);
   };
@@ -82,6 +85,7 @@ export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadO
     onRunning,
     onClose: () => {
       routeMetrics?.close();
+      memoryGuard?.close();
       tracing?.close();
     },
     metrics,

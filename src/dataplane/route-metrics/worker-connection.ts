@@ -11,6 +11,8 @@ export interface WorkerInfo {
   /** A reload has replaced the worker, or HAProxy is shutting down. */
   readonly isStopping: boolean;
   readonly connections: number;
+  /** What its buffers, streams and table entries take now. */
+  readonly poolBytes: number;
 }
 
 export interface BackendCounters {
@@ -31,6 +33,7 @@ export class WorkerConnection {
   readonly #socket: Socket;
   #received: string[] = [];
   #tail = '';
+  #promptsDue = 0;
   #waiting: { resolve(answer: string): void; reject(error: Error): void } | undefined;
 
   private constructor(path: string) {
@@ -43,12 +46,12 @@ export class WorkerConnection {
 
   static async open(path: string): Promise<WorkerConnection> {
     const connection = new WorkerConnection(path);
-    await connection.#ask('prompt');
+    await connection.ask('prompt');
     return connection;
   }
 
   async info(): Promise<WorkerInfo> {
-    const answer = await this.#ask('show info float');
+    const answer = await this.ask('show info float');
     const field = (name: string): number => Number(new RegExp(`^${name}: (\\S+)`, 'm').exec(answer)?.[1]);
     return {
       identity: `${field('Pid')} ${field('Start_time_sec')}`,
@@ -56,12 +59,13 @@ export class WorkerConnection {
       uptimeMs: 1000 * field('Uptime_sec'),
       isStopping: field('Stopping') === 1,
       connections: field('CurrConns'),
+      poolBytes: field('PoolUsed_bytes'),
     };
   }
 
   /** The HTTP backends that have sent a response, by name. */
   async counters(): Promise<Map<string, BackendCounters>> {
-    const [header = '', ...rows] = (await this.#ask('show stat -1 2 -1')).split('\n');
+    const [header = '', ...rows] = (await this.ask('show stat -1 2 -1')).split('\n');
     const [id = 0, first = 0] = ['iid', 'hrsp_1xx'].map((name) => header.split(',').indexOf(name));
     const backends = new Map<string, BackendCounters>();
     for (const row of rows) {
@@ -76,18 +80,27 @@ export class WorkerConnection {
     this.#socket.destroy();
   }
 
-  #ask(command: string): Promise<string> {
+  ask(command: string): Promise<string> {
+    return this.askAll([command]);
+  }
+
+  /** Sends the commands at once, and returns all their answers as one text. */
+  askAll(commands: readonly string[]): Promise<string> {
     return new Promise((resolve, reject) => {
       if (!this.#socket.writable) return reject(new Error('the worker closed the connection'));
       this.#waiting = { resolve, reject };
-      this.#socket.setTimeout(TIMEOUT_MS).write(`${command}\n`);
+      this.#promptsDue = commands.length;
+      this.#socket.setTimeout(TIMEOUT_MS).write(`${commands.join('\n')}\n`);
     });
   }
 
   #receive(text: string): void {
     this.#received.push(text);
-    this.#tail = (this.#tail + text.slice(-PROMPT.length)).slice(-PROMPT.length);
-    if (this.#tail !== PROMPT) return;
+    // A prompt can be split between two reads.
+    const unread = this.#tail + text;
+    this.#promptsDue -= unread.split(PROMPT).length - 1;
+    this.#tail = unread.slice(1 - PROMPT.length);
+    if (this.#promptsDue > 0) return;
     this.#socket.setTimeout(0);
     this.#waiting?.resolve(this.#received.join(''));
     [this.#received, this.#tail] = [[], ''];

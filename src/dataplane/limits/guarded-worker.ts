@@ -1,0 +1,89 @@
+import { PROXY_LIMITS, SUFFIXES } from '../../config/shipped-contract.js';
+import type { MasterTarget } from '../reload/master-socket.js';
+import { parseWorkerInfo, workerBytes } from '../reload/worker-memory.js';
+import { WorkerConnection, type WorkerInfo } from '../route-metrics/worker-connection.js';
+import { type Holder, type Holding, holdingsOf } from './memory-shares.js';
+import { parseStreams } from './streams.js';
+
+/** A batch of commands has to fit in one of HAProxy's buffers. */
+const BATCH_SIZE = 100;
+
+/** One HAProxy worker, as the memory guard reads and instructs it. A method rejects if the worker is gone. */
+export class GuardedWorker {
+  readonly #refusals = new Map<string, number>();
+
+  private constructor(
+    private readonly connection: WorkerConnection,
+    public info: WorkerInfo,
+    /** The container's limit. Undefined if the operator has set limits of their own. */
+    readonly memoryLimit: number | undefined,
+    /** Its estimated size without traffic. */
+    readonly idleBytes: number,
+  ) {}
+
+  static async open({ socket, directory }: MasterTarget): Promise<GuardedWorker> {
+    const connection = await WorkerConnection.open(socket + SUFFIXES.limitsSocket);
+    // HAProxy 2.6 needs this for `set var`.
+    await connection.ask('experimental-mode on');
+    const limit = valueOf(PROXY_LIMITS.memoryVariable, await connection.ask(`get var ${PROXY_LIMITS.memoryVariable}`));
+    const build = parseWorkerInfo(await connection.ask('show info'));
+    // A publication can replace the files meanwhile.
+    const idleBytes = await workerBytes(directory, build).catch(() => 0);
+    return new GuardedWorker(connection, await connection.info(), limit, idleBytes);
+  }
+
+  async refresh(): Promise<void> {
+    this.info = await this.connection.info();
+  }
+
+  /** By limit, the refusals since the last call. */
+  async takeRefusals(): Promise<ReadonlyMap<string, number>> {
+    const counters = Object.entries(PROXY_LIMITS.refusalVariables);
+    const answer = await this.connection.askAll(counters.map(([, variable]) => `get var ${variable}`));
+    const added = new Map<string, number>();
+    for (const [limit, variable] of counters) {
+      const total = valueOf(variable, answer) ?? 0;
+      added.set(limit, Math.max(0, total - (this.#refusals.get(limit) ?? 0)));
+      this.#refusals.set(limit, total);
+    }
+    return added;
+  }
+
+  async holdings(): Promise<readonly Holding[]> {
+    const streams = parseStreams(await this.connection.ask('show sess'));
+    const table = await this.connection.ask(`show table ${PROXY_LIMITS.transferTable} data.conn_cur gt 0`);
+    const windows = new Map<string, number>();
+    for (const [, namespace = '', count] of table.matchAll(PROXY_LIMITS.windowEntry))
+      windows.set(namespace, (windows.get(namespace) ?? 0) + Number(count));
+    return holdingsOf(streams, this.info.poolBytes, windows);
+  }
+
+  /** The transfers so far are measured, so HAProxy stops counting them as if they were blocked. */
+  startPeriod(): Promise<void> {
+    return this.#send([`set var ${PROXY_LIMITS.periodVariable} int(${Date.now()})`]);
+  }
+
+  /** A refusal expires unless it is repeated. */
+  refuse(holders: readonly Holder[]): Promise<void> {
+    const keys = holders.map(({ namespace, direction }) => `${namespace}/${direction}`);
+    return this.#send(keys.map((key) => `set table ${PROXY_LIMITS.transferTable} key ${key} data.conn_cur 0`));
+  }
+
+  end(streams: readonly Holding[]): Promise<void> {
+    return this.#send(streams.map(({ id }) => `shutdown session ${id}`));
+  }
+
+  close(): void {
+    this.connection.close();
+  }
+
+  async #send(commands: readonly string[]): Promise<void> {
+    for (let at = 0; at < commands.length; at += BATCH_SIZE)
+      await this.connection.askAll(commands.slice(at, at + BATCH_SIZE));
+  }
+}
+
+function valueOf(variable: string, answer: string): number | undefined {
+  const value = new RegExp(`${variable}: type=sint value=<(\\d+)>`).exec(answer)?.[1];
+  return value === undefined ? undefined : Number(value);
+}
