@@ -18,8 +18,8 @@ const LONGEST_INPUT = 600;
 
 const WORD = /[\p{L}\p{N}_/](?:[\p{L}\p{N}_.+/=@-]*[\p{L}\p{N}_=])?/gu;
 
-/** A path that leaves the checker's directory. The slashes of a URL, a comment and a division start none. */
-const OUTSIDE_PATH = /(?<![\w/]|https?:)\/+[^\s/]|\.\.\//;
+/** A path that leaves the checker's directory. The slashes of a URL, a comment, a division and `{{ a }}/{{ b }}` start none. */
+const OUTSIDE_PATH = /(?<![\w/]|https?:)\/+(?!\{\{)[^\s/]|\.\.\//;
 
 export function ownMessage(text: string, showable: Showable, { words, line, files }: Audience): string {
   // Beside a sensitive file, a word that appears would confirm a guess.
