@@ -119,10 +119,10 @@ export const PROXY_LIMITS = {
   /** An entry of that table which counts a namespace's uploads and gRPC calls over HTTP/2 or HTTP/3. */
   windowEntry: / key=([a-z\d-]+)(?:@\d+\+|~) .*conn_cur=(\d+)/g,
   refusalVariables: {
-    downloads: 'proc.refused_downloads',
-    uploads: 'proc.refused_uploads',
-    connections: 'proc.refused_connections',
-    'namespace-connections': 'proc.refused_in_namespace',
+    downloads: 'proc.denied_downloads',
+    uploads: 'proc.denied_uploads',
+    connections: 'proc.denied_connections',
+    'namespace-connections': 'proc.denied_in_namespace',
   },
 } as const;
 

@@ -67,7 +67,13 @@ it('keeps both the own and the shipped part, for every name that a release has t
 it.each([
   ['file name', { outputs: { 'zones.map': { kind: 'map', template: '' } } }],
   ['name', { components: { 'host-claims': component('mine') } }],
-  ['name and the group', { components: { zones: component('zones') } }],
+  [
+    'name and the group',
+    {
+      components: { zones: component('zones') },
+      outputs: { 'mine.txt': { kind: 'text', template: "<%~ group('zones') %>" } },
+    },
+  ],
 ])('keeps an own part working on 0.1 if the shipped one cannot give up its %s', (what, spec) => {
   expect(load({ ...spec, extraContext: {} }).warnings).toEqual([
     expect.stringContaining(`has the ${what} of a newer shipped part`),

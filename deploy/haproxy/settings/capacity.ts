@@ -102,7 +102,7 @@ function windowBytes(ownLines: string, bufferSize: number): number {
 
 /** The last condition of a rule that refuses. It is always true, and counts for rendergate_proxy_refusals_total. */
 export function counted(limit: 'downloads' | 'uploads' | 'connections' | 'in_namespace'): SafeText {
-  return text`{ var(proc.refused_${limit},0),add(1),set-var(proc.refused_${limit}) -m found }`;
+  return text`{ var(proc.denied_${limit},0),add(1),set-var(proc.denied_${limit}) -m found }`;
 }
 
 /**

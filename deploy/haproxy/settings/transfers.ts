@@ -112,7 +112,9 @@ ${refusal(holds('uploads'))}${refusal(text`${holds('downloads')} is_call`)}\
   http-request set-var(req.waits) var(proc.period) if is_upload { var(proc.period) -m int gt 0 } ${hasWeights()} exceeds_half
   http-request wait-for-body time 15s at-least ${AWAITED_BYTES} if has_waited
   http-request set-var(txn.owner) ${owner} if has_waited
-  acl has_room req.len lt ${full}
+  http-request set-var(req.head_bytes) url,length if has_waited
+  http-request set-var(req.head_bytes) req.hdrs,length,add(req.head_bytes) if has_waited
+  acl has_room req.body_len,add(req.head_bytes) lt ${full}
   http-request unset-var(txn.owner) if has_waited has_room { req.body_len lt ${AWAITED_BYTES} } || has_waited has_room is_later
 ${refusal(text`is_upload ${hasWeights()} exceeds_half`)}\
   acl has_no_window fc_http_major 1

@@ -46,7 +46,11 @@ function traceAdded(renderer: Renderer, reported: Reported): readonly TracedFaul
   const changes = [...textChanges(renderer.accepted?.outputs ?? render.outputs, render.outputs)];
   return findings
     .filter((finding) => namesAddedLine(outputs, finding, changes))
-    .flatMap((finding) => traceFinding(renderer.context, { ...render, outputs }, finding));
+    .flatMap((finding) => {
+      const traced = traceFinding(renderer.context, { ...render, outputs }, finding);
+      // HAProxy also warns of what a template does on purpose, such as two servers with one cookie. No field changes that.
+      return finding.isOfOtherChecker === true ? traced : traced.filter(({ field }) => field !== undefined);
+    });
 }
 
 /** The findings, and the outputs that their line numbers refer to. */

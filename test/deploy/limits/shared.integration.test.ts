@@ -114,6 +114,8 @@ describe('rate limits of three proxies', () => {
       frozen.signal('SIGCONT');
     }
     expect((await withKey('busy', 'stays')).status).toBe(200);
+    // Those that were waiting for a turn still ask their questions.
+    await eventually(async () => expect(await proxy.site.ask('@1 show sess')).not.toContain(' be=busy_'));
     expect(await proxy.fallbacks()).toBe(0);
     await ownersUp(fleet);
   });
