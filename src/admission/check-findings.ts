@@ -56,13 +56,19 @@ export async function addedWarnings(
   host: RenderHost,
   { change }: ReviewedChange,
   reported: Reported,
-  includesLedger: boolean,
+  { includesLedger, warnings: ofTemplates }: { readonly includesLedger: boolean; readonly warnings: readonly string[] },
 ): Promise<readonly string[]> {
   const warnings = await host.request('traceAdded', reported);
   // With the ledger, a neighbor's new line can be that of an earlier review.
   const own = warnings.filter((warning) => (includesLedger ? isOf(warning, change) : !isForeign(warning, change)));
   return own.flatMap(({ object, field, text }) => {
-    if (object === undefined || text === '') return [];
+    if (object === undefined || text === '' || isWarnedOf(field, ofTemplates)) return [];
     return [`${refLabel(object)}: ${field === undefined ? '' : `${field}: `}the checker warns: ${text}`];
   });
+}
+
+/** A template's own warning about an annotation is the clearer one. */
+function isWarnedOf(field: string | undefined, warnings: readonly string[]): boolean {
+  const annotation = /^metadata\.annotations\[".*\/(.+)"\]$/.exec(field ?? '')?.[1];
+  return annotation !== undefined && warnings.some((warning) => warning.includes(` ${annotation} `));
 }

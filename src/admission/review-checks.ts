@@ -23,8 +23,9 @@ export interface CheckParts {
 export async function checkRender(
   { host, checker, policy, renders, batchers }: CheckParts,
   call: JudgeCall,
-  { render, digest, shareable, includesLedger }: Rendered,
+  rendered: Rendered,
 ): Promise<(CheckedJob & { plan: PlannedCheck; warnings: readonly string[] }) | undefined> {
+  const { render, digest, shareable } = rendered;
   const { place, signal } = call;
   const { progress } = place;
   const { identity } = checker;
@@ -49,7 +50,7 @@ export async function checkRender(
   const warnings = [...(passed?.warnings ?? [])];
   if (outcome.warnings.length > 0) {
     const reported = { render, scope: plan.scope, findings: outcome.warnings };
-    const added = addedWarnings(host, call.reviewed, reported, includesLedger);
+    const added = addedWarnings(host, call.reviewed, reported, rendered);
     if (!(await unlessAborted(added, signal))) return undefined;
     warnings.push(...(await added));
   }

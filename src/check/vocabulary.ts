@@ -51,7 +51,7 @@ idletime ids idx if ignore ignored ignoring immediately implemented implicit imp
 include inclusive incoming incompatible incomplete inconsistencies inconsistency increase index indirect inet info
 information inherit inherited init initial initialised initialization initialize initialized initializers
 initializing inject input ins insecure insert inserting inspect install instead instructions insufficient int
-integer intended inter interface interim interlaced internal interval into invalid involves io ip ipv ipv4 ipv6 is
+integer intent intended inter interface interim interlaced internal interval into invalid involves io ip ipv ipv4 ipv6 is
 isn issuer issuers it item items its jobs json just jwt kb keep kernel key keys keyword keywords keyworld kill
 killing label lacks large larger last latest layer lead least leastconn leaving left legacy len length letters level
 levels lf libc library lifetime like likely limit limited limiting limits line lines linger linking list listen
@@ -95,7 +95,7 @@ src srv ssl sslrate sslv sstrm stable stack start started starting startup stat 
 static statistics stats status stdin stding step stick sticking still stop stopped stopping storage store stored str
 stray stream streams strict strictly string strings strm structure sub subjectkeyidentifier subjectname submitted
 subs subscribing succeeded success successful such sudden suitable suite suites sum support supported supports
-supposed sure suspicious switch switching sync syntax syslog system t table tables tag tags tail tailroom target
+supposed sure suspicious suspiciously switch switching sync syntax syslog system t table tables tag tags tail tailroom target
 tarpit task tasklet tasks tcp tcp4 tcp6 tcpcheck tcpchk tcplog temporary term terminated terminating test text
 textual tgid than thanks that the their them these they this thread threaded threads three through thus ticket
 tickets time timeout timeouts timer timers timestamp title tls to token too top tot total tproxy trace tracer traces

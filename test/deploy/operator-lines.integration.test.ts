@@ -38,6 +38,7 @@ it('takes lines for global and defaults as the manual of HAProxy has them', asyn
   expect(global.match(/set-var .*/g)).toEqual([
     'set-var proc.max_clients int(2000)',
     'set-var proc.max_per_namespace int(2000),div(2)',
+    'set-var proc.period int(0)',
   ]);
   expect(defaults).toContain(`\n  log-format ${log}\n  option http-server-close\n`);
   expect(defaults).not.toContain('httplog');
