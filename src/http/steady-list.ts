@@ -1,4 +1,5 @@
 import type { ListFields } from '../template/http-request.js';
+import { groupBy } from '../util/group-by.js';
 import { isRecord } from '../util/is-record.js';
 
 /** An item that has been in every answer for this long is established. */
@@ -85,13 +86,6 @@ export class SteadyList {
 
 /** Leaves out the items in which the field is no string. */
 function groupedBy(field: string, items: readonly unknown[]): Map<string, unknown[]> {
-  const groups = new Map<string, unknown[]>();
-  for (const item of items) {
-    const id = isRecord(item) ? item[field] : undefined;
-    if (typeof id !== 'string') continue;
-    const group = groups.get(id) ?? [];
-    group.push(item);
-    groups.set(id, group);
-  }
-  return groups;
+  const identified = items.filter(isRecord).filter((item) => typeof item[field] === 'string');
+  return groupBy(identified, (item) => item[field] as string);
 }

@@ -34,13 +34,14 @@ describe('blame by line', () => {
     });
     const findings = [at(4, 'bad'), at(5, 'worse'), at(8, 'odd', 'warning'), at(1, 'of the template'), at(6, '')];
     const objects = await blameProven(await Refusal.of(host, undefined, { render, findings }), 'version');
-    expect(objects).toMatchObject([
+    expect(objects).toEqual([
       {
         alias: 'sites',
         namespace: 'shop',
         name: 'b',
         faults: [expect.stringContaining('bad'), expect.stringContaining('worse')],
         reason: expect.stringMatching(/spec\.line: the checker refuses it: bad$/),
+        verdict: { checker: 'version', evidence: [expect.any(Object), expect.any(Object)] },
       },
       {
         alias: 'sites',
@@ -48,6 +49,7 @@ describe('blame by line', () => {
         name: 'c',
         faults: [expect.any(String)],
         reason: expect.stringContaining('withheld'),
+        verdict: { checker: 'version', evidence: [expect.any(Object)] },
       },
     ]);
   });

@@ -24,9 +24,7 @@ export class HeardWithdrawals {
     if (announced.length === 0) return void this.#byDigest.delete(digest);
     const known = this.of(digest);
     const withdrawals = known !== undefined && isDeepStrictEqual(known, announced) ? known : announced;
-    setLast(this.#byDigest, digest, { withdrawals, at: performance.now() });
-    const [oldest] = this.#byDigest.keys();
-    if (oldest !== undefined && this.#byDigest.size > MAX_PUBLICATIONS) this.#byDigest.delete(oldest);
+    setLast(this.#byDigest, digest, { withdrawals, at: performance.now() }, MAX_PUBLICATIONS);
   }
 
   /** Without the stream, only a heartbeat tells that the addresses have returned. */
