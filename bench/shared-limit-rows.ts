@@ -5,6 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { Fleet, type Reply } from '../test/deploy/limits/fleet.js';
 import { startServer } from '../test/support/listen.js';
 import { ingress, ingressClass, rule, service } from '../test/support/objects.js';
+import { usageOf } from './creation/process-usage.js';
 import { atMost, reported, type Row } from './table.js';
 
 const RATE = 20;
@@ -18,6 +19,7 @@ const SETTLE_MS = 6_000;
  * With 40 users, chance varies that number by a quarter. So each event's figure counts the requests to this many fleets.
  */
 const FLEETS = 4;
+const COST = { clients: 8, requestsEach: 1_500, rounds: 3 };
 
 const SETUPS = {
   '2': { size: 2, delayMs: 0 },
@@ -59,7 +61,37 @@ export async function sharedLimitRows(): Promise<readonly Row[]> {
     reported('shared-limit-error-one-event', worstEvent, '%', `the worst single event, for ${USERS} users`),
     atMost('shared-limit-failed', failed, 0, '', 'answers other than 200 and 429'),
     reported('shared-limit-wait-ms', longestWait, 'ms', 'the slowest request while a proxy is frozen'),
+    await costRow(),
   ];
+}
+
+/** The CPU time of two proxies for requests within a limit, with and without sharing it. */
+async function costRow(): Promise<Row> {
+  const pod = await startServer(createServer((_, response) => response.end()));
+  const limit = { 'rate-limit-key-rps': '100000' };
+  const limited = [api('shared', limit), api('local', { ...limit, 'rate-limit-shared': 'false' })];
+  const fleet = await Fleet.start(2, [...objectsOf(pod.port), ...limited]);
+  await delay(SETTLE_MS);
+  const cpuMs = async (): Promise<number> => (await usageOf(fleet.proxies.map(({ site }) => site.master.pid))).all.cpuMs;
+  const cpuMsOf = async (host: string): Promise<number> => {
+    const before = await cpuMs();
+    const sendInTurn = async (client: number): Promise<void> => {
+      for (const turn of range(COST.requestsEach)) {
+        const { status } = await fleet.at(client).get(host, { 'x-api-key': `user-${turn % USERS}` });
+        if (status !== 200) throw new Error(`a request within the limit got ${status}`);
+      }
+    };
+    await Promise.all(range(COST.clients).map(sendInTurn));
+    return (await cpuMs()) - before;
+  };
+  let [shared, local] = [0, 0];
+  for (let round = 0; round < COST.rounds; round++) {
+    shared += await cpuMsOf('shared.test');
+    local += await cpuMsOf('local.test');
+  }
+  for (const { site } of fleet.proxies) await site.stop();
+  pod.close();
+  return reported('shared-limit-cpu', shared / local, 'x', `${shared} ms against ${local} ms for an unshared limit`);
 }
 
 function errorRow(name: string, bySetup: Record<string, Errors>, bound: number): Row {
@@ -154,11 +186,12 @@ async function measure(size: number, delayMs: number, situations: 'all' | 'chang
   };
 }
 
+function api(name: string, limit: Record<string, string>): object {
+  const annotations = { 'rate-limit-key': 'header:X-Api-Key', 'rate-limit-shared': 'true', ...limit };
+  return ingress('shop', name, { rules: [rule(`${name}.test`, ['Prefix', '/', 'web'])] }, annotations);
+}
+
 function objectsOf(podPort: number): object[] {
-  const api = (name: string, limit: Record<string, string>): object => {
-    const annotations = { 'rate-limit-key': 'header:X-Api-Key', 'rate-limit-shared': 'true', ...limit };
-    return ingress('shop', name, { rules: [rule(`${name}.test`, ['Prefix', '/', 'web'])] }, annotations);
-  };
   return [
     ingressClass,
     ...service('shop', 'web', podPort),

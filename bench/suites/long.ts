@@ -128,6 +128,7 @@ export const LONG_SUITES: Suites = {
       'shared-limit-error-one-event',
       'shared-limit-failed',
       'shared-limit-wait-ms',
+      'shared-limit-cpu',
     ],
     isolated: true,
     run: async () => (await import('../shared-limit-rows.js')).sharedLimitRows(),

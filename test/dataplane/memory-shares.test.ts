@@ -35,3 +35,13 @@ it('does not take the estimate of many old workers for a shortage', () => {
   const use = useOf(blocked('shop', 'downloads', 300), 45, {}, 1_800);
   expect([holdersAboveShare(use), streamsToEnd(use)]).toEqual([[], []]);
 });
+
+it('ends no stream of a small holder for memory that no namespace holds', () => {
+  const use = useOf([...blocked('', 'downloads', 4_000), ...blocked('shop', 'downloads', 20)], 600);
+  expect(streamsToEnd(use)).toEqual([]);
+});
+
+it('ends streams of small holders if they fill the memory together', () => {
+  const streams = Array.from({ length: 100 }, (_, at) => blocked(`team-${at}`, 'downloads', 40)).flat();
+  expect(namespacesOf(streamsToEnd(useOf(streams, 600)))).toHaveLength(100);
+});

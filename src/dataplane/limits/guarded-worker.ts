@@ -49,8 +49,11 @@ export class GuardedWorker {
     return added;
   }
 
-  async holdings(): Promise<readonly Holding[]> {
+  /** Undefined if the list of streams has an unknown format. */
+  async holdings(): Promise<readonly Holding[] | undefined> {
     const streams = parseStreams(await this.connection.ask('show sess'));
+    // The list always has the stream that asks for it.
+    if (streams.count === 0) return undefined;
     const table = await this.connection.ask(`show table ${PROXY_LIMITS.transferTable} data.conn_cur gt 0`);
     const windows = new Map<string, number>();
     for (const [, namespace = '', count] of table.matchAll(PROXY_LIMITS.windowEntry))

@@ -103,9 +103,12 @@ export class MemoryGuard {
     };
     const growth = use.poolBytes - this.#poolBytes;
     this.#poolBytes = use.poolBytes;
+    const unmeasured = new Set<GuardedWorker>();
     if (mayBeScarce(use)) {
       await this.#eachWorker(async (worker) => {
-        for (const holding of await worker.holdings()) holdings.push({ ...holding, worker });
+        const listed = await worker.holdings();
+        if (listed === undefined) unmeasured.add(worker);
+        for (const holding of listed ?? []) holdings.push({ ...holding, worker });
       });
     }
 
@@ -114,7 +117,7 @@ export class MemoryGuard {
     await this.#eachWorker(async (worker) => {
       await worker.refuse(holders);
       await worker.end(ended.filter((stream) => stream.worker === worker));
-      if (growth < FILLING * limit) await worker.startPeriod();
+      if (growth < FILLING * limit && !unmeasured.has(worker)) await worker.startPeriod();
     });
     this.#refusals.inc({ limit: ENDED }, ended.length);
     if (holders.length + ended.length > 0) this.#report(holders);

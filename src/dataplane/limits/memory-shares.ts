@@ -68,8 +68,12 @@ export function holdingsOf(
   return weighed.map(({ stream, weight }) => ({ ...stream, bytes: (poolBytes * weight) / total + SOCKET_BYTES }));
 }
 
-function usedBytes({ limit, workerBytes, poolBytes, holdings }: MemoryUse<Holding>): number {
-  return Math.min(workerBytes, MOST_FOR_WORKERS * limit) + poolBytes + holdings.length * SOCKET_BYTES;
+function trafficBytes({ poolBytes, holdings }: MemoryUse<Holding>): number {
+  return poolBytes + holdings.length * SOCKET_BYTES;
+}
+
+function usedBytes(use: MemoryUse<Holding>): number {
+  return Math.min(use.workerBytes, MOST_FOR_WORKERS * use.limit) + trafficBytes(use);
 }
 
 /** Those whose further transfers are refused. */
@@ -88,12 +92,15 @@ export function holdersAboveShare(use: MemoryUse<Holding>): readonly Holder[] {
 export function streamsToEnd<Held extends Holding>(use: MemoryUse<Held>): readonly Held[] {
   const holders = holdersOf(use.holdings);
   if (usedBytes(use) < CRITICAL * use.limit || holders.length === 0) return [];
+  // If most of the memory has no known holder, the streams of small ones would be ended in vain.
+  const ownedBytes = holders.reduce((sum, { bytes }) => sum + bytes, 0);
+  const sparedBytes = ownedBytes < trafficBytes(use) / 2 ? SMALL_HOLDING * use.limit : 0;
   const ended: Held[] = [];
   let excess = usedBytes(use) - SHARED_LIMIT * use.limit;
   while (excess > 0) {
     const largest = holders.reduce((one, other) => (other.bytes > one.bytes ? other : one));
     const stream = largest.streams.pop();
-    if (stream === undefined) break;
+    if (stream === undefined || largest.bytes <= sparedBytes) break;
     ended.push(stream);
     largest.bytes -= stream.bytes;
     excess -= stream.bytes;
