@@ -76,6 +76,10 @@ extraContext: {}
 # `null` removes a shipped entry. RBAC rules follow.
 config: {}
 
+# The digest of a configuration that may come into use although objects lose routes
+# (docs/guides/configure.md#a-change-that-loses-routes). It has no effect on any other.
+acceptLoss: ""
+
 # The text of a RenderConfig for another program (docs/guides/standalone.md#install-the-webhook-alone), with
 # inline templates. It replaces the shipped one, and no HAProxy is installed.
 ownConfig: ""

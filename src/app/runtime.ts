@@ -19,7 +19,7 @@ import { type PublishTarget, withTargets } from '../dataplane/publish/publish-ta
 import { createPublisher } from '../dataplane/publish/publish-directory.js';
 import type { Reloader } from '../dataplane/reload/reload.js';
 import type { Applier, ApplyReport } from '../reconcile/rollout/applier.js';
-import { type ObjectRef, type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
+import { type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
 import type { ApiServerReader } from '../http/cluster-keys.js';
 import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
 import type { PersistentStore } from '../http/persistent-contents.js';
@@ -88,8 +88,6 @@ export interface Runtime {
   readonly audit: Audit | undefined;
   readonly checker: Checker;
   readonly checkerHealth: Pick<CheckerHealth, 'isFailing'>;
-  /** What was in quarantine before this runtime started. */
-  readonly restored: readonly ObjectRef[];
   /** Undefined if the configuration fetches no URL. */
   readonly inputs: Pick<HttpInputs, 'staleSeconds'> | undefined;
   /** Another Admission on the same render thread, without cached verdicts or any memory of earlier reviews. */
@@ -185,7 +183,6 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     },
     ...(options.onReconcile === undefined ? {} : { onReport: options.onReconcile }),
   });
-  const restored = state.read()?.entries ?? [];
   return {
     host,
     coordinator,
@@ -193,7 +190,6 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     audit,
     checker,
     checkerHealth,
-    restored,
     inputs,
     isolatedAdmission: () => createAdmission(new VerdictCache()),
     close: () => {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
+import { ACCEPT_LOSS_ANNOTATION } from '../config/annotations.js';
 import { valueAt } from '../config/schema/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema/schema.js';
 import { nodeAddressSpec } from './haproxy-node.js';
@@ -18,7 +19,7 @@ export function documentOfValues(parsed: ParsedValues, install: Install): Record
   const { mode } = parsed.values.admission;
   const spec = { extends: 'shipped', admission: { mode }, extraContext: installContext(parsed, install) };
   const withNodes = overlay(spec, nodeAddressSpec(parsed.values, install.namespace), 'keep');
-  const document = { ...HEAD, spec: overlay(withNodes, overrides(parsed), 'keep') };
+  const document = withAcceptance({ ...HEAD, spec: overlay(withNodes, overrides(parsed), 'keep') }, parsed);
   return withWatchNamespaces(document, parsed.values.watchNamespaces, install.namespace) as Record<string, unknown>;
 }
 
@@ -31,12 +32,21 @@ export function applyValues(text: string, parsed: ParsedValues, install: Install
   const hasProxy = describesProxy(own);
   const withNodes = overlay(wired, { spec: hasProxy ? nodeAddressSpec(parsed.values, install.namespace) : {} }, 'keep');
   const overridden = overlay(withNodes, { spec: overrides(parsed, hasProxy) }, isExtension ? 'keep' : 'remove');
-  const document = withWatchNamespaces(overridden, parsed.values.watchNamespaces, install.namespace);
+  const document = withWatchNamespaces(
+    withAcceptance(overridden, parsed),
+    parsed.values.watchNamespaces,
+    install.namespace,
+  );
   return isDeepStrictEqual(document, own) ? text : documentText(document);
 }
 
 export function documentText(document: unknown): string {
   return stringify(document, { lineWidth: 0, aliasDuplicateObjects: false });
+}
+
+function withAcceptance(document: unknown, { values: { acceptLoss } }: ParsedValues): unknown {
+  if (acceptLoss === '') return document;
+  return overlay(document, { metadata: { annotations: { [ACCEPT_LOSS_ANNOTATION]: acceptLoss } } }, 'keep');
 }
 
 /** What ties the shipped templates to one install. */

@@ -176,6 +176,13 @@ export const valuesSchema = z.strictObject({
     .describe(
       'Overrides `components`, `outputs`, `watchedResources` and other RenderConfig fields. Templates are inline, and `null` removes a shipped entry. RBAC rules follow.',
     ),
+  acceptLoss: z
+    .string()
+    .regex(/^(sha256-[0-9a-f]{16})?$/, 'must be the digest that rendergate status or rendergate diff prints')
+    .default('')
+    .describe(
+      'The digest of a configuration that may come into use [although objects lose routes](../guides/configure.md#a-change-that-loses-routes). It has no effect on any other.',
+    ),
   ownConfig: z
     .string('must be the text of a RenderConfig; pass its file with --set-file, or write it after "ownConfig: |"')
     .default('')

@@ -26,6 +26,21 @@ export class MetricFactory {
     this.reading(name, help, () => Number(holds()));
   }
 
+  /** A gauge that is 1 with the labels that `read` returns at a scrape. It has no sample while those are undefined. */
+  info<Label extends string>(
+    name: string,
+    help: string,
+    labelNames: readonly Label[],
+    read: () => Readonly<Record<Label, string>> | undefined,
+  ): void {
+    const collect = (): void => {
+      const labels = read();
+      gauge.reset();
+      if (labels !== undefined) gauge.set(labels, 1);
+    };
+    const gauge = new Gauge({ name, help, labelNames, registers: [this.registry], collect });
+  }
+
   /** A gauge whose value is read at each scrape. It has no sample while that is undefined. */
   reading(name: string, help: string, read: () => number | undefined): void {
     const collect = (): void => {

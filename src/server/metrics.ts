@@ -78,6 +78,8 @@ export interface Metrics {
   setLevels(levels: Levels): void;
   /** Exports a condition of this process; `holds` is called at each scrape. */
   addCondition(name: keyof typeof CONDITIONS, holds: () => boolean): void;
+  /** Exports who would lose routes with the newest configuration, and the digest that accepts that. */
+  addConfigHold(read: () => Readonly<Record<'objects' | 'digest', string>> | undefined): void;
 }
 
 /** The API server traces a call from 0.5 s on, and its default webhook timeout is 10 s. */
@@ -109,6 +111,13 @@ export function createMetrics(): Metrics {
     recordFetch: fetchRecorder(define),
     setLevels: levelSetter(define),
     addCondition: (name, holds) => define.condition(name, CONDITIONS[name], holds),
+    addConfigHold: (read) =>
+      define.info(
+        'rendergate_config_held',
+        'Present while the newest configuration is not used because objects would lose routes.',
+        ['objects', 'digest'],
+        read,
+      ),
   };
 }
 

@@ -104,9 +104,11 @@ describe('a running server and proxy', () => {
         samples.some((line) => line.split(/[{ ]/)[0] === name && own.every((label) => line.includes(label)));
       return !query.match(/\b(rendergate|haproxy|process)_\w+/g)?.every(exists);
     });
-    // These need traffic or a cluster. test/e2e/operations.test.ts and test/outage run their queries.
+    // These need traffic, a cluster or a held configuration. test/e2e/operations.test.ts and test/outage run their queries.
     expect(
-      unanswered.filter((query) => !/rendergate_(route|leader_seen|publication|proxy_servers|proxy_api)_/.test(query)),
+      unanswered.filter(
+        (query) => !/rendergate_(route|leader_seen|publication|proxy_servers|proxy_api)_|config_held/.test(query),
+      ),
     ).toEqual([]);
   });
 
@@ -164,6 +166,7 @@ describe('a running server and proxy', () => {
       ['RendergateProxyApiUnreachable', 'rendergate_proxy_api_unreachable'],
       ['RendergateProxyDown', 'up', '0x20', '0 0 1x18', haproxy],
       ['RendergateConfigRejected', 'rendergate_config_rejected'],
+      ['RendergateConfigHeld', 'rendergate_config_held', '1x20', '1 1 stale', ', objects="web", digest="sha256-0"'],
       // One disagreement is enough.
       ['RendergateAuditFailed', 'rendergate_audit_disagreements_total', '0 1x19', '0x20'],
       ['RendergateAuditStuck', 'rendergate_audit_failing'],

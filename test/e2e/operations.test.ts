@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect } from '@jest/globals';
 import type { V1ConfigMap, V1PodList, V1Service } from '@kubernetes/client-node';
+import { load } from 'js-yaml';
 import { ingress, rule } from '../support/objects.js';
 import { CLI, PROJECT_ROOT } from '../support/project.js';
 import { textOf } from '../tools/live/reported-view.js';
@@ -13,6 +14,7 @@ import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 
 const OWN = ['-n', 'rendergate'];
 const WEB_URL = 'http://chart-example.local/';
+const LOGIN_URL = `${WEB_URL}login`;
 const BAD_ANNOTATION = { 'timeout-server': '5 parsecs' };
 const PROMETHEUS = '127.0.0.1:9090';
 const prometheus = requireTool('prometheus');
@@ -30,7 +32,7 @@ async function upgrade(cluster: TestCluster, ...values: string[]): Promise<strin
     'extraContext.routeMetrics=true',
     'operators[0].kind=User,operators[0].name=operator',
   ];
-  const all = [...base, ...values].map((value) => `--set=${value}`);
+  const all = [...base, ...values].map((value) => (value.startsWith('--') ? value : `--set=${value}`));
   const chart = join(PROJECT_ROOT, 'deploy/chart');
   const notes = await cluster.helm(['upgrade', '--install', 'rendergate', chart, ...OWN, '--create-namespace', ...all]);
   await cluster.kubectl(['rollout', 'status', 'deployment', ...OWN, TIMEOUT]);
@@ -88,6 +90,26 @@ async function rendergate(cluster: TestCluster, ...args: string[]): Promise<{ co
 function site(namespace: string, name: string, annotations = {}): object {
   const spec = { ingressClassName: 'rendergate', rules: [rule(`${name}.test`, ['Prefix', '/', 'web'])] };
   return ingress(namespace, name, spec, annotations);
+}
+
+/** The settings that the production checklist prints. */
+function productionSettings(): object {
+  const page = readFileSync(join(PROJECT_ROOT, 'docs/guides/production.md'), 'utf8');
+  return load(/```yaml\n([^]*?)```/.exec(page)[1]).extraContext;
+}
+
+function upgradeForProduction(cluster: TestCluster, ...values: string[]): Promise<string> {
+  const settings = `--set-json=extraContext=${JSON.stringify(productionSettings())}`;
+  return upgrade(cluster, settings, 'tcp.22=shop/web:80', 'extraContext.bind.http={*:9080}', ...values);
+}
+
+/** What `wait` says about a configuration that takes the route of the Ingress `login`. */
+async function heldMessage(cluster: TestCluster): Promise<string> {
+  const { code, output } = await rendergate(cluster, 'wait', '--timeout=60');
+  expect(output).toContain('1 object would lose routes: ingresses default/login');
+  expect(code).toBe(1);
+  expect(await cluster.curl(address, LOGIN_URL)).toMatch(/^login-/);
+  return output;
 }
 
 scenario('operating an install', (step) => {
@@ -292,6 +314,41 @@ scenario('operating an install', (step) => {
     await cluster.eventually(async () =>
       expect(await cluster.kubectl(['get', 'routereports', '-n', 'blog', '-o', 'name'])).toBe(''),
     );
+  });
+
+  step('holds the production settings while they would take a route, also across a restart', async (cluster) => {
+    const web = 'image.repository=registry.example/web,image.tag=e2e,fullnameOverride=login';
+    await cluster.helm(['install', 'login', './web', '-n', 'default', `--set=${web}`, '--wait', TIMEOUT]);
+    const rules = [rule(new URL(WEB_URL).host, ['Prefix', '/login', 'login'])];
+    await cluster.apply(ingress('default', 'login', { ingressClassName: 'rendergate', rules }));
+    await cluster.eventually(async () => expect(await cluster.curl(address, LOGIN_URL)).toMatch(/^login-/));
+
+    await upgradeForProduction(cluster);
+    await heldMessage(cluster);
+    const events = await cluster.kubectl(['get', 'events', ...OWN, '--field-selector=reason=ConfigRejected']);
+    expect(events).toMatch(/ingresses default\/login.*acceptLoss/);
+
+    await cluster.kubectl(['rollout', 'restart', 'deployment/rendergate', ...OWN]);
+    await cluster.kubectl(['rollout', 'status', 'deployment/rendergate', ...OWN, TIMEOUT]);
+    const [, command] = /run kubectl (.*accept-loss=\S+)/.exec(await heldMessage(cluster));
+    await cluster.kubectl(command.split(' '));
+
+    expect(await rendergate(cluster, 'wait', '--timeout=60')).toMatchObject({ code: 0 });
+    expect(await cluster.curl(address, LOGIN_URL)).toMatch(/^web-/);
+  });
+
+  step('revokes a grant with the chart value that `wait` names', async (cluster) => {
+    const grant = (namespaces: string) => `extraContext.hostOwnership.grants.chart-example\\.local={${namespaces}}`;
+    await upgradeForProduction(cluster, grant('shop,default'));
+    expect(await rendergate(cluster, 'wait', '--timeout=60')).toMatchObject({ code: 0 });
+
+    await upgradeForProduction(cluster, grant('shop'));
+    const [, digest] = /set the chart value acceptLoss to ([\w-]+)/.exec(await heldMessage(cluster));
+    await upgradeForProduction(cluster, grant('shop'), `acceptLoss=${digest}`);
+
+    expect(await rendergate(cluster, 'wait', '--timeout=60')).toMatchObject({ code: 0 });
+    expect(await cluster.curl(address, LOGIN_URL)).toMatch(/^web-/);
+    await cluster.kubectl(['delete', 'ingress', 'login', '-n', 'default']);
   });
 
   step(

@@ -80,7 +80,7 @@ export class Installation {
   }
 
   /** Writes the RenderConfig: the shipped one in this run's network, with `settings` in its `extraContext`. */
-  configure(settings: Settings, more: object = {}): void {
+  configure(settings: Settings, more: object = {}, annotations?: object): void {
     const { proxy, dns, range } = this.network;
     // Nothing listens there, and a missing collector must not affect a request.
     const tracing = { endpoint: `http://${proxy}:4318`, samplePercent: 50, propagateUnsampled: true };
@@ -103,7 +103,8 @@ export class Installation {
     // The load of the machine must not decide a verdict.
     const admission = { renderTimeout: '20s', budget: '25s' };
     const spec = { extends: 'shipped', admission, extraContext, ...more };
-    const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'haproxy' }, spec };
+    const metadata = { name: 'haproxy', annotations };
+    const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata, spec };
     writeFileSync(`${this.#config}.new`, JSON.stringify(config));
     renameSync(`${this.#config}.new`, this.#config);
   }

@@ -225,7 +225,7 @@ groups:
             cause.
           runbook: docs/guides/alerts.md#rendergateproxydown
       - alert: RendergateConfigRejected
-        expr: max by (namespace) (rendergate_config_rejected) == 1
+        expr: max by (namespace) (rendergate_config_rejected) == 1 unless on (namespace) rendergate_config_held
         for: 5m
         labels:
           severity: warning
@@ -235,6 +235,18 @@ groups:
             Replicas in {{ $labels.namespace }} keep using the last accepted configuration.
             /readyz?verbose gives the cause.
           runbook: docs/guides/alerts.md#rendergateconfigrejected
+      - alert: RendergateConfigHeld
+        expr: max by (namespace, objects, digest) (rendergate_config_held)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The newest RenderConfig is not in use, because objects would lose routes.
+          description: >-
+            With the newest configuration in {{ $labels.namespace }}, {{ $labels.objects }} would lose routes.
+            If that is intended, set the chart value acceptLoss, or the RenderConfig's annotation
+            rendergate.dev/accept-loss, to {{ $labels.digest }}.
+          runbook: docs/guides/alerts.md#rendergateconfigheld
       - alert: RendergateAuditFailed
         expr: sum by (namespace) (increase(rendergate_audit_disagreements_total[1h])) > 0
         labels:

@@ -22,6 +22,7 @@ fallbacks:
     timeoutSeconds: 10
   extraContext: {}
   config: {}
+  acceptLoss: ""
   ownConfig: ""
   followers: []
   renderConfig: ""
@@ -154,6 +155,7 @@ valueLevels:
       - gatewayAPI
       - gatewayClass
       - extraContext
+      - acceptLoss
       - ownConfig
       - renderConfig
       - routeReports

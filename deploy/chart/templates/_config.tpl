@@ -48,9 +48,17 @@
 {{- dict "rendergate.yaml" (include "rendergate.ownText" .) | toYaml }}
 {{- else }}
 {{- $spec := include "rendergate.overrides" . | fromJson }}
-{{- $document := dict "apiVersion" "rendergate.dev/v1alpha1" "kind" "RenderConfig" "metadata" (dict "name" "haproxy") "spec" $spec -}}
+{{- $document := dict "apiVersion" "rendergate.dev/v1alpha1" "kind" "RenderConfig" "metadata" (dict "name" "haproxy") "spec" $spec }}
+{{- include "rendergate.addAcceptance" (list . $document) -}}
 rendergate.yaml: |
   {{- toYaml $document | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root and a RenderConfig, and applies acceptLoss to it. */}}
+{{- define "rendergate.addAcceptance" -}}
+{{- with (first .).Values.acceptLoss }}
+  {{- include "rendergate.overlay" (list (last $) (dict "metadata" (dict "annotations" (dict "rendergate.dev/accept-loss" .)))) }}
 {{- end }}
 {{- end }}
 

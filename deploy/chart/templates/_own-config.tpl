@@ -18,6 +18,7 @@
 {{- with .Values.extraContext }}{{ include "rendergate.mergePatch" (list $spec (dict "extraContext" (deepCopy .))) }}{{ end }}
 {{- if eq .Values.admission.mode "warn" }}{{ include "rendergate.mergePatch" (list $spec (fromYaml "admission: { mode: warn }")) }}{{ end }}
 {{- if .Values.watchNamespaces }}{{ include "rendergate.limitWatches" (list . $spec) }}{{ end }}
+{{- include "rendergate.addAcceptance" (list . $document) }}
 {{- toJson $document }}
 {{- end }}
 

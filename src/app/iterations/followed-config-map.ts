@@ -1,9 +1,10 @@
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { followObject } from '../../cluster/watch/follow-object.js';
 import type { Reflector } from '../../cluster/watch/reflector.js';
+import { acceptedDigestOf } from '../accepted/config-digest.js';
 import { loadConfigMap } from '../mounted-config.js';
 import type { ConfigRevision } from './config-revision.js';
-import type { FollowOptions } from './followed-config.js';
+import { annotateStep, type FollowOptions } from './followed-config.js';
 import { type FirstFile, FollowedFile } from './followed-file.js';
 
 export interface FollowedConfigMapOptions extends FollowOptions {
@@ -17,12 +18,14 @@ type ConfigMap = Readonly<Record<string, unknown>> & { readonly metadata: { read
 /** Starts from the mounted files, and then watches their ConfigMap. The kubelet takes a minute or more to update the files. */
 export class FollowedConfigMap extends FollowedFile {
   readonly #watch: Reflector;
+  readonly #namespace: string;
   readonly #name: string;
   #resourceVersion: string | undefined;
 
   constructor(path: string, first: FirstFile | undefined, options: FollowedConfigMapOptions) {
     super(path, first, options);
     const { client, namespace, name, log } = options;
+    this.#namespace = namespace;
     this.#name = name;
     this.#watch = followObject<ConfigMap>({
       ...{ client, log, untilListed: 'changes apply only when the kubelet updates the mounted files' },
@@ -31,7 +34,7 @@ export class FollowedConfigMap extends FollowedFile {
         this.#resourceVersion = object?.metadata.resourceVersion;
         if (object === undefined) return;
         this.ignoreFiles();
-        this.load(() => loadConfigMap(object, path));
+        this.load(() => loadConfigMap(object, path), acceptedDigestOf(object));
       },
     });
   }
@@ -44,6 +47,11 @@ export class FollowedConfigMap extends FollowedFile {
   override async close(): Promise<void> {
     await this.#watch.close();
     await super.close();
+  }
+
+  protected override acceptStep(digest: string): string {
+    const annotate = annotateStep('configmap', this.#namespace, this.#name, digest);
+    return `set the chart value acceptLoss to ${digest}, or ${annotate}`;
   }
 
   protected override get revision(): ConfigRevision {

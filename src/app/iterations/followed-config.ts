@@ -1,12 +1,13 @@
 import type { Logger } from 'pino';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
+import { ACCEPT_LOSS_ANNOTATION } from '../../config/annotations.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { HealthCheck, HealthResult } from '../../server/contract.js';
 import type { AcceptedConfig } from '../accepted/accepted-config.js';
 import type { ServerFacts } from '../pod-facts.js';
 import type { ConfigRevision } from './config-revision.js';
 import type { Iteration } from './iteration.js';
-import { type Candidate, FALLBACK, IterationSwap, type Outcome } from './iteration-swap.js';
+import { type Candidate, FALLBACK, type Hold, IterationSwap, type Outcome } from './iteration-swap.js';
 import type { Cause } from './trial.js';
 
 export interface FollowOptions {
@@ -26,8 +27,10 @@ export interface Problem {
   readonly kind: 'invalid' | 'refused' | 'failing' | 'pending' | 'missing';
   readonly message: string;
   readonly cause?: Cause;
+  readonly hold?: Hold | undefined;
 }
 
+const UNCOMPARED_EFFECT = 'objects may lose routes without an acceptance';
 const STALLED_FIX = 'wait, or give rendergate more CPU; if it persists, look for an endless loop in that template';
 
 /**
@@ -60,7 +63,11 @@ export abstract class FollowedConfig {
       open: (candidate) => this.#open(candidate),
       lastAccepted: async (except) => options.accepted?.load(except),
       onOutcome: (candidate, outcome) =>
-        candidate.generation === FALLBACK ? this.#onFallback(candidate, outcome) : this.onOutcome(candidate, outcome),
+        candidate.generation === FALLBACK
+          ? this.#onFallback(candidate, outcome)
+          : this.onOutcome(candidate, this.#withAcceptStep(outcome)),
+      onUncompared: (cause) =>
+        options.log.warn({ object: title, cause, effect: UNCOMPARED_EFFECT }, 'not all routes were compared'),
     });
   }
 
@@ -77,6 +84,11 @@ export abstract class FollowedConfig {
   /** Whether the newest configuration cannot be used. One that is still being tried is not rejected. */
   get isRejected(): boolean {
     return this.newestProblem !== undefined && isRejection(this.newestProblem);
+  }
+
+  /** Set while the newest configuration is not used only because objects would lose routes. */
+  get hold(): Hold | undefined {
+    return this.newestProblem?.hold;
   }
 
   /** False while no configuration is in use and none is about to be. */
@@ -119,6 +131,17 @@ export abstract class FollowedConfig {
 
   /** Starts the first trial and watches the source of the configuration. */
   abstract start(): void;
+
+  /** What the operator does to accept the losses of the configuration with this digest. */
+  protected abstract acceptStep(digest: string): string;
+
+  /** The step goes into the first line, because /readyz shows only that. */
+  #withAcceptStep(outcome: Outcome): Outcome {
+    if (outcome.kind === 'in-use' || outcome.hold === undefined) return outcome;
+    const [first, ...rest] = outcome.message.split('\n');
+    const step = `if that is intended, ${this.acceptStep(outcome.hold.digest)}`;
+    return { ...outcome, message: [`${first}; ${step}`, ...rest].join('\n') };
+  }
 
   /** The iteration in use publishes until the term ends. */
   lead(term: AbortSignal): void {
@@ -222,6 +245,10 @@ function isRejection({ kind, cause }: Problem): boolean {
 
 function nameOf(generation: number): string {
   return generation === FALLBACK ? 'the last accepted configuration' : `generation ${generation}`;
+}
+
+export function annotateStep(resource: string, namespace: string, name: string, digest: string): string {
+  return `run kubectl -n ${namespace} annotate --overwrite ${resource} ${name} ${ACCEPT_LOSS_ANNOTATION}=${digest}`;
 }
 
 export function firstLine(text: string): string {

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fingerprint } from '../../manifests/manifest-files.js';
 import { messageOf } from '../../util/system-error.js';
+import { ACCEPT_LOSS_ANNOTATION } from '../../config/annotations.js';
 import { configFileOf } from '../../config/load-config.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { watchedPaths } from '../../install/config-files.js';
@@ -8,6 +9,7 @@ import { type FileWatch, rereadFiles } from '../../server/watched-files.js';
 import { FollowedConfig, type FollowOptions } from './followed-config.js';
 import type { Iteration } from './iteration.js';
 import type { Candidate, Outcome } from './iteration-swap.js';
+import { acceptedDigestIn } from '../accepted/config-digest.js';
 import { loadWithSource, type SourcedConfig } from '../accepted/config-source.js';
 
 export type FirstFile = SourcedConfig & { readonly iteration: Iteration };
@@ -31,6 +33,7 @@ export class FollowedFile extends FollowedConfig {
   ) {
     super(path, options, first?.iteration);
     this.#newest = first && { config: first.config, source: first.source, generation: 1, wasRefused: false };
+    this.swap.acceptLosses(acceptedDigestIn(first?.source));
   }
 
   start(): void {
@@ -51,6 +54,10 @@ export class FollowedFile extends FollowedConfig {
   protected override onOutcome(candidate: Candidate, outcome: Outcome): void {
     const isBlocked = outcome.kind === 'failing' && outcome.cause !== 'config' && this.swap.generation === undefined;
     if (!isBlocked) super.onOutcome(candidate, outcome);
+  }
+
+  protected acceptStep(digest: string): string {
+    return `add ${ACCEPT_LOSS_ANNOTATION}: ${digest} to metadata.annotations in ${configFileOf(this.path)}`;
   }
 
   protected get newestGeneration(): number | undefined {
@@ -78,10 +85,15 @@ export class FollowedFile extends FollowedConfig {
     this.#stamps = this.load(() => loadWithSource(this.path)) ? stamps : undefined;
   }
 
-  /** Offers what `read` returns, or reports its error. Returns whether it is valid. */
-  protected load(read: () => SourcedConfig): boolean {
+  /**
+   * Offers what `read` returns, or reports its error. Returns whether it is valid.
+   * @param acceptedDigest That of the object which holds the files.
+   */
+  protected load(read: () => SourcedConfig, acceptedDigest?: string): boolean {
     try {
-      this.#onConfig(read());
+      const loaded = read();
+      this.#onConfig(loaded);
+      this.swap.acceptLosses(acceptedDigestIn(loaded.source), acceptedDigest);
       return true;
     } catch (error) {
       const message = messageOf(error);

@@ -10,8 +10,9 @@ import {
 import { objectMistakes } from '../../config/mistakes/object-mistakes.js';
 import { ConfigError } from '../../config/render-config.js';
 import type { ConfigRevision } from './config-revision.js';
-import { firstLine, FollowedConfig, type FollowOptions, type Problem } from './followed-config.js';
+import { annotateStep, firstLine, FollowedConfig, type FollowOptions, type Problem } from './followed-config.js';
 import type { Candidate, Outcome } from './iteration-swap.js';
+import { acceptedDigestOf } from '../accepted/config-digest.js';
 import { objectSource } from '../accepted/config-source.js';
 import { parseCheckedObject } from '../load.js';
 import { ownName } from '../../util/own-namespace.js';
@@ -29,11 +30,13 @@ export class FollowedObject extends FollowedConfig {
   /** The uid and generation that were processed last. */
   #seen = '';
   #generation: number | undefined;
+  readonly #namespace: string;
   readonly #name: string;
 
   constructor(options: FollowedObjectOptions) {
     const { client, namespace, name, log } = options;
     super(`renderconfigs ${namespace}/${name}`, options);
+    this.#namespace = namespace;
     this.#name = name;
     this.#status = new RenderConfigStatus({ client, log, instance: ownName() });
     this.#watch = followObject<RenderConfigObject>({
@@ -51,6 +54,10 @@ export class FollowedObject extends FollowedConfig {
   protected override get revision(): ConfigRevision {
     const generation = this.#watch.problem === undefined ? this.#generation : undefined;
     return this.revisionOf(`renderconfigs/${this.#name}`, generation?.toString(), generation);
+  }
+
+  protected acceptStep(digest: string): string {
+    return annotateStep('renderconfig', this.#namespace, this.#name, digest);
   }
 
   start(): void {
@@ -71,6 +78,8 @@ export class FollowedObject extends FollowedConfig {
     this.#status.setObject(object);
     this.#generation = object?.metadata.generation;
     if (object === undefined) return this.#onMissing();
+    // An annotation does not change the generation.
+    this.swap.acceptLosses(acceptedDigestOf(object));
     const { uid, generation } = object.metadata;
     if (this.#seen === `${uid} ${generation}`) return;
     this.#seen = `${uid} ${generation}`;

@@ -3,9 +3,12 @@ import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { withSuspectSettings } from '../../config/settings/suspect-settings.js';
+import { messageOf } from '../../util/system-error.js';
+import { configDigest } from '../accepted/config-digest.js';
 import type { ConfigSource, SourcedConfig } from '../accepted/config-source.js';
 import type { Iteration } from './iteration.js';
-import { type Cause, type Blocker, tryIteration } from './trial.js';
+import { type Loss, lossOf } from './losses.js';
+import { type Cause, type Blocker, tryForComparison, tryIteration } from './trial.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
 
 /** The generation of the last accepted configuration, which an earlier process has stored. */
@@ -17,10 +20,23 @@ export interface Candidate extends SourcedConfig {
   readonly wasRefused: boolean;
 }
 
+/** Why a candidate is held, which would be used otherwise. */
+export interface Hold extends Pick<Loss, 'objects'> {
+  /** Accepts the loss. */
+  readonly digest: string;
+}
+
 export type Outcome =
   | { readonly kind: 'in-use' }
   /** `failing`: the trial continues. */
-  | { readonly kind: 'pending' | 'failing' | 'refused'; readonly message: string; readonly cause?: Cause };
+  | {
+      readonly kind: 'pending' | 'failing' | 'refused';
+      readonly message: string;
+      readonly cause?: Cause;
+      readonly hold?: Hold | undefined;
+    };
+
+type Refusal = Pick<Loss, 'message'> & Partial<Loss>;
 
 export interface SwapOptions {
   /** The iteration of the first candidate, if it is already open. */
@@ -31,10 +47,15 @@ export interface SwapOptions {
   readonly lastAccepted?: (except: ConfigSource | undefined) => Promise<SourcedConfig | undefined>;
   /** Called at each step of the newest candidate. */
   readonly onOutcome: (candidate: Candidate, outcome: Outcome) => void;
+  /** A candidate comes into use, although not all that it serves was compared with the previous configuration. */
+  readonly onUncompared?: (cause: string) => void;
 }
 
 /** A refused candidate is retried because the objects may have changed. Each retry costs a cold render. */
 const RETRY = { firstMs: 10_000, maxMs: 600_000 };
+
+const INCOMPLETE = 'it declares no traffic, or it changes too many routes or costly regular expressions';
+const NO_BASELINE = 'the last accepted configuration could not be rendered';
 
 /**
  * The causes that abort each kind of attempt at startup, so that the other configuration can be tried. `stalled` is
@@ -56,7 +77,7 @@ type Attempt = keyof typeof ABORT_CAUSES;
 
 /**
  * Keeps one iteration in use and replaces it with the newest candidate, once that has passed a cold render and a check
- * beside it. Only one candidate is on trial at a time, and none while the iteration in use is cold. A newer candidate
+ * beside it, and no object loses routes. Only one candidate is on trial at a time, and none while the iteration in use is cold. A newer candidate
  * aborts the running trial, unless that is a first render which is making progress. A refused candidate leaves no state
  * behind. If the first candidate does not pass, the last accepted configuration is activated, and the candidate is
  * retried beside it like any change.
@@ -66,6 +87,8 @@ export class IterationSwap {
   #inUse: Candidate | undefined;
   #wanted: Candidate | undefined;
   #refused: Candidate | undefined;
+  /** The digests of the configurations whose losses the operator accepts. */
+  #acceptedDigests: readonly (string | undefined)[] = [];
   #mayFallBack = false;
   #fallbackReadAt = 0;
   #hasFallbackFailed = false;
@@ -119,6 +142,22 @@ export class IterationSwap {
     this.#changed.notify();
   }
 
+  /** Replaces the digests of the configurations that may lose routes. A held one is tried again at once. */
+  acceptLosses(...digests: readonly (string | undefined)[]): void {
+    const refused = this.#refused === this.#inUse ? undefined : this.#refused;
+    const wasHeld = refused !== undefined && refused === this.#wanted && !this.#acceptsLosses(refused);
+    this.#acceptedDigests = digests;
+    if (!wasHeld || !this.#acceptsLosses(refused)) return;
+    this.#refused = undefined;
+    this.options.onOutcome(refused, { kind: 'pending', message: pending(this.#current) });
+    this.#changed.notify();
+  }
+
+  #acceptsLosses({ source }: Candidate): boolean {
+    const digests = this.#acceptedDigests.filter(Boolean);
+    return source !== undefined && digests.length > 0 && digests.includes(configDigest(source));
+  }
+
   /** Drops the newest candidate. */
   withdraw(): void {
     this.#wanted = this.#mustFinish && this.#tried?.generation !== FALLBACK ? this.#tried : undefined;
@@ -165,8 +204,8 @@ export class IterationSwap {
     if (wanted !== this.#wanted) return;
     if (wanted !== undefined) {
       const attempt = this.#attemptBefore(fallback, wanted);
-      if ((await this.#attempt(wanted, attempt)) || wanted !== this.#wanted) return;
-      if (fallback === undefined) return this.#pause(wanted, signal);
+      if ((await this.#attempt(wanted, attempt, fallback)) || wanted !== this.#wanted) return;
+      if (fallback === undefined || this.#inUse !== undefined) return this.#pause(wanted, signal);
     }
     if (fallback !== undefined && (await this.#attempt(fallback, 'fallback'))) return;
     const isFirstFailure = fallback !== undefined && !this.#hasFallbackFailed;
@@ -192,13 +231,13 @@ export class IterationSwap {
   }
 
   /** Whether the candidate is in use now. Never rejects. */
-  async #attempt(candidate: Candidate, attempt: Attempt): Promise<boolean> {
+  async #attempt(candidate: Candidate, attempt: Attempt, lastAccepted?: Candidate): Promise<boolean> {
     const trial = (this.#trial = new AbortController());
     const { signal } = trial;
     if (this.#closing.signal.aborted) return false;
     const old = this.#inUse === undefined ? undefined : this.#current;
     const keepsTrying = old === undefined && !candidate.wasRefused;
-    const hasFallback = attempt === 'newest' || attempt === 'newChecker';
+    const fallback = attempt === 'last' ? undefined : lastAccepted;
     this.#tried = candidate;
     this.#mustFinish = keepsTrying;
     if (old !== undefined) {
@@ -213,15 +252,11 @@ export class IterationSwap {
     if (old === undefined) {
       this.#current = next;
       // With a fallback, it must not publish before it is known to serve the same objects.
-      this.#mayPublish = keepsTrying && !hasFallback;
+      this.#mayPublish = keepsTrying && fallback === undefined;
       this.#leadCurrent();
     }
-    const atStart = hasFallback ? next.runtime.restored : candidate.wasRefused ? [] : undefined;
     const end = await tryIteration(next, {
-      // Read when the trial ends: the iteration in use may quarantine more meanwhile.
-      get alreadyQuarantined() {
-        return old?.runtime.coordinator.quarantined ?? atStart;
-      },
+      passesWithRoot: keepsTrying && fallback === undefined,
       keepsTrying,
       signal,
       onBlocker: (problem) => {
@@ -230,17 +265,68 @@ export class IterationSwap {
         this.options.onOutcome(candidate, { kind: 'pending', message: pending(old) });
       },
     });
+    if (end.kind === 'passed') return this.#useUnlessHeld(next, candidate, old, fallback, signal);
+    await this.#discard(next);
+    if (end.kind === 'refused') this.#refuse(candidate, end);
+    return false;
+  }
+
+  /** At start, the fallback is rendered for the comparison, and comes into use if the candidate is held. */
+  async #useUnlessHeld(
+    next: Iteration,
+    candidate: Candidate,
+    old: Iteration | undefined,
+    fallback: Candidate | undefined,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const needsBaseline = fallback !== undefined && !this.#acceptsLosses(candidate);
+    const baseline = needsBaseline ? await this.#baseline(fallback, signal) : undefined;
+    const refusal = await this.#compare(next, candidate, old ?? baseline, signal);
     this.#mustFinish = false;
-    if (end.kind === 'passed') {
+    if (signal.aborted) {
+      await Promise.all([this.#discard(next), baseline?.close()]);
+      return false;
+    }
+    if (refusal === undefined) {
       await this.#swapIn(next, candidate, old);
+      await baseline?.close();
       return true;
     }
-    if (this.#current === next) this.#current = undefined;
-    await next.close();
-    // A tenant may have stored these objects while no replica ran. The trial beside the fallback decides whose fault it is.
-    const isUndecided = hasFallback && keepsTrying;
-    if (end.kind === 'refused' && !isUndecided) this.#refuse(candidate, end.message);
+    if (baseline !== undefined && fallback !== undefined) await this.#swapIn(baseline, fallback, undefined);
+    this.#refuse(candidate, refusal);
+    await this.#discard(next);
     return false;
+  }
+
+  async #baseline(fallback: Candidate, signal: AbortSignal): Promise<Iteration | undefined> {
+    const iteration = await this.#open(fallback);
+    if (iteration !== undefined && (await tryForComparison(iteration, signal))) return iteration;
+    await iteration?.close();
+    if (!signal.aborted) this.options.onUncompared?.(NO_BASELINE);
+    return undefined;
+  }
+
+  /** Never rejects. */
+  async #compare(
+    next: Iteration,
+    candidate: Candidate,
+    previous: Iteration | undefined,
+    signal: AbortSignal,
+  ): Promise<Refusal | undefined> {
+    if ((previous === undefined && !candidate.wasRefused) || this.#acceptsLosses(candidate)) return undefined;
+    try {
+      const loss = await lossOf(next, previous, signal, () => this.options.onUncompared?.(INCOMPLETE));
+      // The operator may have accepted it meanwhile.
+      return this.#acceptsLosses(candidate) ? undefined : loss;
+    } catch (error) {
+      return { message: `its routes could not be compared: ${messageOf(error)}` };
+    }
+  }
+
+  async #discard(iteration: Iteration): Promise<void> {
+    this.#mustFinish = false;
+    if (this.#current === iteration) this.#current = undefined;
+    await (iteration.runtime.host.rooted ? iteration.retire() : iteration.close());
   }
 
   /** The iteration of `SwapOptions.first`, if it belongs to this candidate. */
@@ -257,7 +343,7 @@ export class IterationSwap {
       return await this.options.open(candidate);
     } catch (error) {
       const text = error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'unknown';
-      this.#refuse(candidate, `it could not be started: ${text}`);
+      this.#refuse(candidate, { message: `it could not be started: ${text}` });
       return undefined;
     }
   }
@@ -277,11 +363,13 @@ export class IterationSwap {
       void this.#fallbackFor(candidate).then((found) => found && this.#inUse === undefined && trial.abort());
   }
 
-  #refuse(candidate: Candidate, problem: string): void {
+  #refuse(candidate: Candidate, { message: problem, objects }: Refusal): void {
+    const { source } = candidate;
+    const hold = objects === undefined || source === undefined ? undefined : { objects, digest: configDigest(source) };
     const message = withSuspectSettings(problem, candidate.config, this.#inUse?.config);
     if (candidate.generation !== FALLBACK) this.#refused = candidate;
     this.#mustFinish = false;
-    this.options.onOutcome(candidate, { kind: 'refused', message });
+    this.options.onOutcome(candidate, { kind: 'refused', message, hold });
   }
 
   /** Sends new reviews to `next`. Reviews in progress finish in `old`. */

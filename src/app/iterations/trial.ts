@@ -1,5 +1,3 @@
-import { refLabel } from '../../render/protocol/keys.js';
-import type { ObjectRef, QuarantineEntry } from '../../render/protocol/objects.js';
 import type { RenderHost } from '../../render/host/render-host.js';
 import { STAYS } from '../../reconcile/coordinator.js';
 import type { Iteration } from './iteration.js';
@@ -24,11 +22,8 @@ export interface Blocker {
 }
 
 export interface TrialOptions {
-  /**
-   * The new configuration is refused if it quarantines any other object. Undefined if there is no previous
-   * configuration to compare with.
-   */
-  readonly alreadyQuarantined: readonly ObjectRef[] | undefined;
+  /** The trial passes as soon as it can answer reviews, without waiting for HAProxy or for the end of the cycle. */
+  readonly passesWithRoot: boolean;
   /** No configuration is in use, so a failure does not end the trial: it may pass once the objects change. */
   readonly keepsTrying: boolean;
   readonly signal: AbortSignal;
@@ -64,8 +59,7 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
       };
       signal.addEventListener('abort', () => resolve({ kind: 'superseded' }));
       if (signal.aborted) resolve({ kind: 'superseded' });
-      // With a root it can answer reviews, even before HAProxy has loaded the configuration.
-      if (keepsTrying && options.alreadyQuarantined === undefined)
+      if (options.passesWithRoot)
         void host.waitForRoot(MAX_TIMER_MS, signal).then((rooted) => rooted && resolve({ kind: 'passed' }));
       iteration.onThreadLost = (reason, instance) =>
         refuse(instance === '' ? 'blocked' : 'objects', lostMessage(reason, instance));
@@ -73,10 +67,7 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
         if (result === 'cancelled') return;
         const cause = result === 'unchecked' ? 'checker' : continues ? 'objects' : 'config';
         if (!host.rooted) return refuse(cause, coordinator.problem?.replace(STAYS, '') ?? 'its first render failed');
-        const { alreadyQuarantined } = options;
-        const broken =
-          alreadyQuarantined === undefined ? [] : newlyQuarantined(coordinator.quarantined, alreadyQuarantined);
-        resolve(broken.length === 0 ? { kind: 'passed' } : { kind: 'refused', message: brokenMessage(broken) });
+        resolve({ kind: 'passed' });
       };
       iteration.start();
     });
@@ -87,6 +78,21 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
     iteration.onReport = () => undefined;
     iteration.onThreadLost = () => undefined;
   }
+}
+
+/** Whether an iteration passes that only serves for a comparison. It is given up at once if it cannot start. */
+export async function tryForComparison(iteration: Iteration, signal: AbortSignal): Promise<boolean> {
+  const failed = new AbortController();
+  iteration.isOnTrial = true;
+  const end = await tryIteration(iteration, {
+    passesWithRoot: false,
+    keepsTrying: true,
+    signal: AbortSignal.any([signal, failed.signal]),
+    onBlocker: (problem) => {
+      if (problem !== undefined && problem.cause !== 'objects' && problem.cause !== 'stalled') failed.abort();
+    },
+  });
+  return end.kind === 'passed';
 }
 
 function unlisted({ cluster: { failures } }: Iteration): Blocker | undefined {
@@ -111,18 +117,6 @@ function stallWatch(host: RenderHost, setBlocker: (problem: Blocker | undefined)
     if (now !== '') setBlocker(now === last ? { cause: 'stalled', message } : undefined);
     last = now;
   };
-}
-
-function newlyQuarantined(now: readonly QuarantineEntry[], before: readonly ObjectRef[]): readonly QuarantineEntry[] {
-  const known = new Set(before.map(refLabel));
-  return now.filter((entry) => !known.has(refLabel(entry)));
-}
-
-function brokenMessage(broken: readonly QuarantineEntry[]): string {
-  const shown = broken.slice(0, 3).map((entry) => `${refLabel(entry)}: ${entry.reason}`);
-  const rest = broken.length > shown.length ? [`and ${broken.length - shown.length} more`] : [];
-  const count = broken.length === 1 ? '1 object would not be served' : `${broken.length} objects would not be served`;
-  return [`${count} any more`, ...shown, ...rest].join('\n');
 }
 
 function lostMessage(reason: string, instance: string): string {

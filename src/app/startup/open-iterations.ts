@@ -132,6 +132,7 @@ function monitored(followed: FollowedConfig, metrics: Metrics): FollowedConfig {
   metrics.addCondition('rendergate_audit_failing', () => followed.current?.runtime.audit?.problem !== undefined);
   metrics.addCondition('rendergate_checker_unavailable', () => followed.current?.runtime.checker.problem !== undefined);
   metrics.addCondition('rendergate_config_rejected', () => followed.isRejected);
+  metrics.addConfigHold(() => followed.hold);
   metrics.addCondition('rendergate_watch_forbidden', () => (followed.current?.cluster.forbidden.length ?? 0) > 0);
   metrics.addCondition('rendergate_reconcile_failing', () => {
     if (followed.current === undefined) return false;

@@ -28,7 +28,8 @@ export function readSource(
   return { root, directories: moduleDirectories(value).map(([, path]) => path), templates, diagnostics };
 }
 
-function readValue(text: string, file: string): { readonly value: unknown; readonly diagnostics: Diagnostics } {
+/** Throws ConfigError if the text is not YAML. */
+export function readValue(text: string, file: string): { readonly value: unknown; readonly diagnostics: Diagnostics } {
   const known = preparsed(text);
   if (known !== undefined) {
     const diagnostics = new Diagnostics(file, () => parseDocument(text), linesOf(text), known.firstLines);

@@ -219,11 +219,29 @@ export interface DeclaredRoute {
   readonly shadowed?: { readonly by: NamedObject | undefined; readonly field: string | undefined };
 }
 
+/** What the accepted root of one configuration serves, as JSON. Only the render thread of another one reads it. */
+export type ServedTraffic = string;
+
+/** Requests that an object serves under one configuration, and not under another. */
+export interface RouteLoss extends Pick<Impact, 'route' | 'summary'> {
+  readonly object: ObjectRef;
+}
+
+export interface RouteLosses {
+  readonly losses: readonly RouteLoss[];
+  /** False if the comparison ran out of steps. */
+  readonly isComplete: boolean;
+}
+
 export interface TrafficApi {
   /** The impact of a review's change. */
   reviewImpact: [{ readonly render: number; readonly limit?: number }, ImpactReport];
-  /** Remembers what the accepted root serves, for `impactSinceMark`. */
-  markTraffic: [null, null];
+  /** Null if there is no accepted root, or if the configuration declares no traffic. */
+  servedTraffic: [null, ServedTraffic | null];
+  /** What objects lose if this configuration replaces another. Null like `servedTraffic`. */
+  routeLosses: [ServedTraffic, RouteLosses | null];
+  /** Remembers what the accepted root serves, or what another configuration does, for `impactSinceMark`. */
+  markTraffic: [ServedTraffic | null, null];
   /** Compares the accepted root with the mark, or with an empty cluster if there is none. */
   impactSinceMark: [
     { readonly limit?: number; readonly restrictions?: Record<'before' | 'after', readonly Restriction[]> },

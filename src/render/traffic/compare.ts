@@ -45,8 +45,9 @@ export function compareServedTraffic(
   kinds: Kinds,
   diff: TrafficDiff,
   isUrgent?: (difference: Difference) => boolean,
+  maxSteps?: number,
 ): Pausable<SearchResult<TrafficChange>> {
-  return withinSteps((spend) => compare(kinds, withoutNewEntryPoints(diff), true, spend, isUrgent));
+  return withinSteps((spend) => compare(kinds, withoutNewEntryPoints(diff), true, spend, isUrgent), maxSteps);
 }
 
 function* compare(

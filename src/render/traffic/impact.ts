@@ -18,7 +18,7 @@ export function reportOf(changes: readonly TrafficChange[], isDeclared: boolean,
   return { impacts, total: changes.length, counts, isDeclared };
 }
 
-function impactOf(change: TrafficChange): Impact {
+export function impactOf(change: TrafficChange): Impact {
   const { requests, types } = change;
   const [before, after] = [change.before.answer, change.after.answer];
   const match = matchOf(requests);

@@ -1,8 +1,10 @@
 import type { ImpactReport, TrafficApi } from '../protocol/traffic.js';
 import type { Reviewer } from '../review/reviewer.js';
-import { objectOf } from '../traffic/answer.js';
+import { storedIn } from '../session/render-state.js';
+import { type Kinds, objectOf } from '../traffic/answer.js';
 import { compareTraffic } from '../traffic/compare.js';
 import { reportOf } from '../traffic/impact.js';
+import { exportTraffic, importTraffic, type OwnTraffic, routeLosses } from '../traffic/other-config.js';
 import { withRestrictions } from '../traffic/restrictions.js';
 import { traceRequest } from '../traffic/trace-request.js';
 import { NO_TRAFFIC, type TrafficIndex } from '../traffic/traffic-index.js';
@@ -13,20 +15,35 @@ export function trafficHandlers(renderer: Renderer, reviewer: Reviewer): Pick<Ha
   const { config } = renderer.context.plan;
   const isDeclared = config.components.some(({ effects }) => effects.includes('declareTraffic'));
   const accepted = (): TrafficIndex => renderer.accepted?.traffic ?? NO_TRAFFIC;
-  const report = (before: TrafficIndex, after: TrafficIndex, limit: number | undefined): ImpactReport =>
-    reportOf(compareTraffic(config, before, after), isDeclared, limit);
-  let mark = NO_TRAFFIC;
+  const report = (kinds: Kinds, before: TrafficIndex, after: TrafficIndex, limit: number | undefined): ImpactReport =>
+    reportOf(compareTraffic(kinds, before, after), isDeclared, limit);
+  const ownTraffic = (): OwnTraffic | null => {
+    const state = renderer.accepted;
+    if (state === undefined || !isDeclared) return null;
+    return { kinds: config, traffic: state.traffic, find: (object) => storedIn(state, object) };
+  };
+  let mark: Pick<OwnTraffic, 'kinds' | 'traffic'> = { kinds: config, traffic: NO_TRAFFIC };
   return {
     reviewImpact: ({ render, limit }) => {
       const { base, traffic } = reviewer.sessionOf(render);
-      return report(base.traffic, traffic, limit);
+      return report(config, base.traffic, traffic, limit);
     },
-    markTraffic: () => {
-      mark = accepted();
+    servedTraffic: () => {
+      const own = ownTraffic();
+      return own && exportTraffic(own);
+    },
+    routeLosses: (other) => {
+      const own = ownTraffic();
+      return own && routeLosses(importTraffic(other, config), own);
+    },
+    markTraffic: (other) => {
+      mark = other === null ? { kinds: config, traffic: accepted() } : importTraffic(other, config);
       return null;
     },
-    impactSinceMark: ({ limit, restrictions }) =>
-      report(withRestrictions(mark, restrictions?.before), withRestrictions(accepted(), restrictions?.after), limit),
+    impactSinceMark: ({ limit, restrictions }) => {
+      const before = withRestrictions(mark.traffic, restrictions?.before);
+      return report(mark.kinds, before, withRestrictions(accepted(), restrictions?.after), limit);
+    },
     declaredObjects: () => {
       const all = accepted().valuesArray();
       const serving = all.filter(({ kind }) => kind !== 'fault' && kind !== 'backend');

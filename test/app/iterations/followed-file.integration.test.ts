@@ -137,7 +137,9 @@ describe('a configuration of files that changes', () => {
     await serve(folder);
     writeFileSync(join(folder, LINE), `<% fail('metadata.name', 'no good') %>${GOOD}`);
     const { problem } = await server.log.wait(({ msg }) => msg === NOT_TAKEN);
-    expect(problem).toMatch(/^1 object would not be served any more\ningresses shop\/web: .*no good/);
+    expect(problem).toMatch(
+      /^1 object would not be served any more: ingresses shop\/web; .*\ningresses shop\/web: .*no good/,
+    );
     expect(await ready()).toContain('generation 1 is in use; generation 2: 1 object would not be served any more');
     expect(published()).toBe('web\n');
     // What no file says any more is not tried again, and once it is said again it is.

@@ -126,7 +126,7 @@ describe('a configuration that comes into the place of another', () => {
   it('is refused where an object would be put aside for it that is served now; nothing of it is left', async () => {
     await openInUse();
     world.offer(2, BREAKS);
-    await world.settled('2 refused 1 object would not be served any more\nsites shop/b: ');
+    await world.settled('2 refused 1 object would not be served any more: sites shop/b\nsites shop/b: ');
     await until(() => world.closed.includes(2));
     expect(world.swap.generation).toBe(1);
     expect(await world.review('b')).toMatchObject({ allowed: true });

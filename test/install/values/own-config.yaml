@@ -9,3 +9,4 @@ ownConfig: |
     components: {}
     outputs:
       notes.txt: { kind: text, template: "<%= resources.notes.list().length %>" }
+acceptLoss: sha256-0123456789abcdef

@@ -50,3 +50,4 @@ networkPolicy:
   apiServerPorts: [7443]
   extraEgress:
     - ports: [{ port: 3128 }]
+acceptLoss: sha256-0123456789abcdef
