@@ -83,8 +83,8 @@ export async function reviewMounted(
   call: ConfigCall,
 ): Promise<Judgement> {
   const { object, oldObject } = request;
-  if (mounted === undefined || isDeepStrictEqual(object?.['data'], oldObject?.['data']))
-    return allowed('unchanged', []);
+  const isUnchanged = ['data', 'binaryData'].every((field) => isDeepStrictEqual(object?.[field], oldObject?.[field]));
+  if (mounted === undefined || isUnchanged) return allowed('unchanged', []);
   const judgement = await judge(request, mounted.parse, [], (config) => check?.(config, call));
   const { decision } = judgement;
   const isSameImage = annotation(object, IMAGE_ANNOTATION) === annotation(oldObject, IMAGE_ANNOTATION);

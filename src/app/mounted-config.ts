@@ -1,7 +1,8 @@
 import type { ConfigReviewOptions } from '../admission/config-review.js';
 import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
-import { memoryReader, textOfFile } from '../config/source/read-files.js';
-import { entriesOf } from '../config/schema/schema-issues.js';
+import { ARCHIVE_FILE } from '../config/code/archive.js';
+import { archiveReader, memoryReader, textOfFile } from '../config/source/read-files.js';
+import { entriesOf, ownValue } from '../config/schema/schema-issues.js';
 import type { ReadTemplate } from '../config/code/templates.js';
 import { normalizeLineEnds } from '../config/source/yaml-text.js';
 import { CONFIG_FOLDER, CONFIG_MAP, pathOf } from '../install/config-map.js';
@@ -21,7 +22,9 @@ export function loadConfigMap(object: Readonly<Record<string, unknown>>, path: s
 function parse(object: Readonly<Record<string, unknown>>, file: string): SourcedConfig {
   const read = readerOf(object);
   const document = read(CONFIG_FILE);
-  return parseWithSource('text' in document ? normalizeLineEnds(document.text) : '', file, read);
+  const archive = ownValue(object['binaryData'], ARCHIVE_FILE);
+  const readTemplate = typeof archive === 'string' ? archiveReader(Buffer.from(archive, 'base64')) : read;
+  return parseWithSource('text' in document ? normalizeLineEnds(document.text) : '', file, readTemplate);
 }
 
 /** Decompresses a file only when the document names it. */

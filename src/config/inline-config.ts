@@ -1,5 +1,5 @@
 import { parseDocument, Scalar } from 'yaml';
-import { compressCode } from './code/compressed-code.js';
+import { packModules } from './code/module-archive.js';
 import { configFileOf } from './load-config.js';
 import { moduleDirectories } from './code/module-directories.js';
 import { readOrThrow } from './source/read-files.js';
@@ -13,7 +13,7 @@ const MAX_PLAIN_LENGTH = 2 ** 20;
 /**
  * The document of a loaded configuration with the texts of its template and module files in it, as the cluster takes it; everything
  * else, comments included, stays as it is. `path` is what it was loaded from. Inherited templates stay inherited.
- * The modules of a large configuration are compressed. Throws ConfigError.
+ * The modules of a large configuration go into one archive. Throws ConfigError.
  */
 export function inlineDocument(path: string, config: RenderConfig): string {
   const document = parseDocument(readOrThrow(configFileOf(path)), { uniqueKeys: false });
@@ -29,6 +29,12 @@ export function inlineDocument(path: string, config: RenderConfig): string {
   }
   const own = templatesOf(config).filter(({ template }) => !template.inherited);
   const isLarge = own.reduce((sum, { template }) => sum + template.text.length, 0) > MAX_PLAIN_LENGTH;
+  if (isLarge) {
+    const modules = (config.modules ?? []).filter(({ source }) => !source.inherited);
+    for (const { name } of modules)
+      if (document.hasIn(['spec', 'modules', name])) document.deleteIn(['spec', 'modules', name]);
+    document.setIn(['spec', 'moduleArchive'], packModules(modules));
+  }
   for (const { path: below, template } of own) {
     const entry = ['spec', ...below];
     const [inline, file] = below[0] === 'modules' ? MODULE_FIELDS : TEMPLATE_FIELDS;
@@ -37,8 +43,7 @@ export function inlineDocument(path: string, config: RenderConfig): string {
     text.type = Scalar.BLOCK_LITERAL;
     document.deleteIn([...entry, file]);
     if (template.language) document.setIn([...entry, 'language'], template.language);
-    if (isLarge && below[0] === 'modules') document.setIn([...entry, 'compressedCode'], compressCode(template.text));
-    else document.setIn([...entry, inline], text);
+    document.setIn([...entry, inline], text);
   }
   // What a disabled resource has removed was not read, and an object cannot name its files.
   for (const section of ['components', 'outputs'] as const) {

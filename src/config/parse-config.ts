@@ -10,6 +10,7 @@ import { extendDocument, withoutRemovals } from './extends/extend.js';
 import { httpOf } from './settings/http-settings.js';
 import { gatewayWarning } from './extends/inherited-spec.js';
 import { merge } from './extends/merge.js';
+import { expandModuleArchive } from './code/module-archive.js';
 import { expandDirectories } from './code/module-directories.js';
 import { withOwnership } from './resources/ownership.js';
 import { parseRepairing } from './schema/parse-repairing.js';
@@ -74,7 +75,8 @@ export function parseConfigObject(
   if (JSON.stringify(root).length > MAX_CHARACTERS) throw tooLarge();
   const diagnostics = new Diagnostics('', new Document(root), new LineCounter());
   const templates = new Templates(undefined, undefined, checkTemplate, diagnostics);
-  return parseSource({ root: expandDirectories(root, undefined, diagnostics), templates, diagnostics }, checkTemplate);
+  const expanded = expandModuleArchive(expandDirectories(root, undefined, diagnostics), diagnostics);
+  return parseSource({ root: expanded.root, templates, diagnostics }, checkTemplate);
 }
 
 function tooLarge(): ConfigError {

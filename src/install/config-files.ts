@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
+import { ARCHIVE_FILE } from '../config/code/archive.js';
 import { isModuleFile } from '../config/code/module-directories.js';
 import { listFiles } from '../config/source/read-files.js';
 import { type RenderConfig, templatesOf } from '../config/render-config.js';
@@ -6,8 +8,9 @@ import type { ConfigFile } from './manifest.js';
 
 /** The files to watch for a loaded configuration. Its module directories are listed now, so an added file is among them. */
 export function watchedPaths(document: string, config: RenderConfig | undefined): string[] {
-  if (config === undefined) return [document];
   const folder = dirname(document);
+  if (existsSync(join(folder, ARCHIVE_FILE))) return [document, join(folder, ARCHIVE_FILE)];
+  if (config === undefined) return [document];
   const listed = (config.moduleDirectories ?? []).flatMap((directory) => {
     const found = listFiles(folder, directory);
     return 'files' in found ? found.files.filter(isModuleFile).map((file) => posix.join(directory, file)) : [];

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { gzipSync } from 'node:zlib';
 import { IMAGE_ANNOTATION } from '../config/annotations.js';
+import { ARCHIVE_FILE, packArchive } from '../config/code/archive.js';
 import { CONFIG_FILE } from '../config/source/read-files.js';
 import type { RenderConfig } from '../config/render-config.js';
 import {
@@ -30,7 +30,7 @@ export class ConfigTooLargeError extends Error {
 
 interface StoredFile {
   readonly path: string;
-  /** A Buffer is compressed with gzip. */
+  /** A Buffer is the archive. */
   readonly content: string | Buffer;
 }
 
@@ -49,7 +49,8 @@ export function configMap(config: RenderConfig, { namespace, files, image }: Ins
 
 /** The volume that puts each key back at the path that `templateFile` says. */
 export function configVolume(name: string, files: readonly ConfigFile[]): object {
-  const items = files.map(({ path }) => ({ key: keyOf(path), path }));
+  const paths = fitsAsText(files) ? files.map(({ path }) => path) : [CONFIG_FILE, ARCHIVE_FILE];
+  const items = paths.map((path) => ({ key: keyOf(path), path }));
   return { name, configMap: { name: CONFIG_MAP, items } };
 }
 
@@ -82,13 +83,22 @@ export function pathOf(key: string): string {
   return Buffer.from(bytes, 'latin1').toString();
 }
 
-/** Compresses all files but the document if they do not fit as text. */
+function asText({ path, text }: ConfigFile): StoredFile {
+  return { path, content: text };
+}
+
+function fitsAsText(files: readonly ConfigFile[]): boolean {
+  return sizeOf(...files.map(asText)) <= MAX_BYTES;
+}
+
+/** Puts all files but the document into an archive if they do not fit as text. */
 function fitted(files: readonly ConfigFile[]): StoredFile[] {
-  const plain = files.map(({ path, text }) => ({ path, content: text }));
-  if (sizeOf(...plain) <= MAX_BYTES) return plain;
-  const packed = files.map(({ path, text }) => ({ path, content: path === CONFIG_FILE ? text : gzipSync(text) }));
+  const plain = files.map(asText);
+  if (fitsAsText(files)) return plain;
+  const archive = packArchive(files.flatMap(({ path, text }) => (path === CONFIG_FILE ? [] : [[path, text] as const])));
+  const packed = [...plain.filter(({ path }) => path === CONFIG_FILE), { path: ARCHIVE_FILE, content: archive }];
   if (sizeOf(...packed) <= MAX_BYTES) return packed;
-  const largest = packed.toSorted((a, b) => sizeOf(b) - sizeOf(a)).slice(0, 3);
+  const largest = plain.toSorted((a, b) => sizeOf(b) - sizeOf(a)).slice(0, 3);
   const list = largest.map((file) => `${file.path} (${sizeOf(file)})`).join(', ');
   throw new ConfigTooLargeError(
     `the configuration takes ${sizeOf(...packed)} bytes with its templates compressed, and a ConfigMap holds ` +

@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
+import { packArchive } from '../../src/config/code/archive.js';
 import { reviewConfig, reviewMounted } from '../../src/admission/config-review.js';
 import type { AdmissionRequest } from '../../src/admission/decode-review.js';
 import type { Judgement } from '../../src/admission/decision.js';
@@ -80,6 +81,17 @@ describe("the review of an install's ConfigMap", () => {
     ['runs no new template for an unknown caller', configMap(NEW_TEMPLATE), allowedWith('it has new templates')],
   ])('%s', async (_name, object, expected) => {
     expect(await review('ConfigMap', object, configMap({}))).toMatchObject(expected);
+  });
+
+  it('reviews a change to nothing but its archive', async () => {
+    const stored = configMap({ snippets: { 'extra-global': { templateFile: 'global.eta' } } });
+    const withTemplate = (text: string) => ({
+      ...stored,
+      binaryData: { 'templates.json.br': packArchive([['global.eta', text]]).toString('base64') },
+    });
+    expect(await review('ConfigMap', withTemplate('<% if ( %>'), withTemplate(''))).toMatchObject(
+      deniedWith('global.eta'),
+    );
   });
 });
 

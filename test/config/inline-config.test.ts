@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { load as readYaml } from 'js-yaml';
-import { compressCode } from '../../src/config/code/compressed-code.js';
+import { packArchive } from '../../src/config/code/archive.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { parseConfig, parseConfigObject } from '../../src/config/parse-config.js';
@@ -10,6 +11,8 @@ import type { RenderConfig } from '../../src/config/render-config.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { changed } from './documents.js';
+
+const compressCode = (code: string): string => gzipSync(code).toString('base64');
 
 function plain(config: RenderConfig): unknown {
   return JSON.parse(
@@ -32,6 +35,24 @@ describe('config --inline', () => {
     expect(text.length).toBeLessThan(2 ** 20);
   });
 
+  it('lets an entry replace an archived module', () => {
+    const object = readYaml(text);
+    const { name, source } = shipped.modules[0];
+    const code = `${source.text}// edited\n`;
+    object.spec.modules = { [name]: { code, language: source.language } };
+    expect(parseConfigObject(object).modules[0].source.text).toBe(code);
+  });
+
+  it.each([
+    ['is damaged', Buffer.from('no archive')],
+    ['is damaged', packArchive([['a.js', 1]])],
+    ['is larger than 16 MiB', packArchive([['a.js', ' '.repeat(17 << 20)]])],
+  ])('names an archive that %s', (problem, bytes) => {
+    const object = readYaml(text);
+    object.spec.moduleArchive = bytes.toString('base64');
+    expect(() => parseConfigObject(object)).toThrow(`spec.moduleArchive: ${problem}`);
+  });
+
   it.each([
     ['damaged', { a: 'bm90IGd6aXA=' }, 'spec.modules.a.compressedCode: is not gzip data'],
     [
@@ -42,7 +63,7 @@ describe('config --inline', () => {
   ])('names compressed modules that are %s', (_, codes, message) => {
     const modules = Object.fromEntries(Object.entries(codes).map(([name, code]) => [name, { compressedCode: code }]));
     const object = readYaml(text);
-    Object.assign(object.spec.modules, modules);
+    object.spec.modules = modules;
     expect(() => parseConfigObject(object)).toThrow(message);
   });
 

@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { load } from 'js-yaml';
 import { loadCheckedConfig } from '../../src/app/load.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';
@@ -28,7 +29,9 @@ describe('the output of `config --inline` for the shipped configuration', () => 
   ])(
     "follows an uncompressed one from `kubectl %s` with `kubectl %s`, in two thirds of etcd's limit",
     (first, second) => {
-      send(first, text.replaceAll(/compressedCode: .*/g, 'code: uncompressed-module'));
+      const document = load(text);
+      const modules = { own: { code: 'uncompressed-module' } };
+      send(first, JSON.stringify({ ...document, spec: { ...document.spec, modules, moduleArchive: undefined } }));
       send(second, text);
       expect(stored()).not.toContain('uncompressed-module');
       expect(Buffer.byteLength(stored())).toBeLessThan(2 ** 20);

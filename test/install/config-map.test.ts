@@ -106,8 +106,21 @@ describe('the ConfigMap', () => {
     const { parse } = mountedConfig(CONFIG_FOLDER, 'rendergate');
     expect(parse(large).modules).toEqual(shipped.modules);
 
+    const damaged = { 'templates.json.br': large.binaryData['templates.json.br'].slice(0, 400) };
+    expect(() => parse({ ...large, binaryData: damaged })).toThrow('because templates.json.br is damaged');
+  });
+
+  it('is read with a gzip file for each template, as release 0.5 wrote it', () => {
+    const [document, ...templates] = options.files;
+    const data = { 'rendergate.yaml': document.text };
+    const binaryData = Object.fromEntries(
+      templates.map(({ path, text }) => [keyOf(path), gzipSync(text).toString('base64')]),
+    );
+    const { parse } = mountedConfig(CONFIG_FOLDER, 'rendergate');
+    expect(parse({ data, binaryData }).modules).toEqual(shipped.modules);
+
     const withFile = (bytes: Buffer) => () =>
-      parse({ ...large, binaryData: { ...large.binaryData, [keyOf('proxy/lua.eta')]: bytes.toString('base64') } });
+      parse({ data, binaryData: { ...binaryData, [keyOf('proxy/lua.eta')]: bytes.toString('base64') } });
     expect(withFile(gzipSync('text').subarray(0, 12))).toThrow('is a truncated gzip file');
     expect(withFile(gzipSync(Buffer.alloc(17 * 1024 * 1024)))).toThrow('bytes after decompression');
   });

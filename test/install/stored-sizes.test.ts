@@ -18,7 +18,7 @@ it('takes at most two thirds of the ConfigMap of `manifests`', () => {
     ...Object.values<string>(data).map((text) => Buffer.from(text)),
     ...Object.values<string>(binaryData).map((text) => Buffer.from(text, 'base64')),
   ];
-  expect(values.length).toBeGreaterThan(100);
+  expect(Object.keys(binaryData)).toEqual(['templates.json.br']);
   expect(Buffer.concat(values).length).toBeLessThan(MAX_BYTES);
 });
 

@@ -318,6 +318,9 @@ spec:
                       - rule: "!has(self.directory)"
                         message: "directory names a directory, and in the cluster there is none: put each module into code (`rendergate config --inline` does it)"
                     nullable: true
+                moduleArchive:
+                  description: Further modules, as rendergate config --inline compresses them.
+                  type: string
                 snippets:
                   nullable: true
                   type: object

@@ -1,18 +1,11 @@
-import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync } from 'node:zlib';
+import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { systemErrorCode } from '../../util/system-error.js';
 
 const MAX_MIB = 16;
-/** The highest takes several seconds for the shipped modules. */
-const BROTLI_QUALITY = 10;
 /** The first bytes of gzip data, in base64. */
 const GZIP_START = 'H4s';
 
 type Decompressed = { readonly text: string } | { readonly problem: string };
-
-/** The value of a module's `compressedCode`. Brotli has a dictionary, so it makes short texts smaller than gzip does. */
-export function compressCode(code: string): string {
-  return brotliCompressSync(code, { params: { [constants.BROTLI_PARAM_QUALITY]: BROTLI_QUALITY } }).toString('base64');
-}
 
 /** Reads the `compressedCode` of one document's modules, which share a limit on their size. */
 export class CodeDecompressor {

@@ -76,6 +76,8 @@ export class Templates {
     private readonly read: ReadTemplate | undefined,
     private readonly check: CheckTemplate,
     private readonly diagnostics: Diagnostics,
+    /** The modules whose code comes from `spec.moduleArchive`, and so has no lines in the document. */
+    private readonly archived: ReadonlySet<unknown> = new Set(),
   ) {}
 
   of(use: TemplateUse, raw: RawSource, entry: FieldPath): TemplateSource {
@@ -131,8 +133,8 @@ export class Templates {
     );
   }
 
-  #inline({ name }: TemplateUse, text: string, path: FieldPath): Located {
-    if (this.document === undefined) {
+  #inline({ name, kind }: TemplateUse, text: string, path: FieldPath): Located {
+    if (this.document === undefined || (kind === 'module' && this.archived.has(path.at(-2)))) {
       const file = fieldName(path);
       return { source: { name, text, file, firstLine: 1 }, file, fileText: text };
     }

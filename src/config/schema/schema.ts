@@ -299,6 +299,7 @@ const spec = z.strictObject({
   watchedResources: z.record(alias, watchedResource),
   controllerResources: orEmpty(z.record(alias, controllerResource).default({})),
   modules: orEmpty(z.record(moduleName, moduleEntry).default({})),
+  moduleArchive: text.optional().describe('Further modules, as rendergate config --inline compresses them.'),
   snippets: orEmpty(z.record(word(NAME, NAME_HINT), snippet).default({})),
   components: z.record(word(NAME, NAME_HINT), component),
   outputs: z.record(z.string(), output),

@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, relative, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { ARCHIVE_FILE, unpackArchive } from '../code/archive.js';
 import { nearest } from '../mistakes/diagnostics.js';
 import { ConfigError } from '../render-config.js';
 import type { ReadTemplate } from '../code/templates.js';
@@ -27,6 +28,11 @@ const YAML_FILE = /^[\x20-\x7e]+\.ya?ml$/;
 
 /** Template files lie in the document's folder or below; links that lead out of it are not followed. */
 export function templateReader(folder: string): ReadTemplate {
+  const archive = join(folder, ARCHIVE_FILE);
+  if (existsSync(archive)) {
+    const found = readBytes(archive, folder);
+    return 'bytes' in found ? archiveReader(found.bytes) : unreadableArchive(found.problem);
+  }
   const read: ReadTemplate = (name) => {
     if (!isInside(name)) return NOT_INSIDE;
     const found = readBounded(join(folder, name), folder);
@@ -48,6 +54,18 @@ export function memoryReader(texts: Iterable<readonly [string, string]>, problem
     files: paths.map((path) => posix.relative(`/${directory}`, `/${path}`)).filter(isInside),
   });
   return Object.assign(read, { list });
+}
+
+export function archiveReader(bytes: Buffer): ReadTemplate {
+  const archive = unpackArchive(bytes);
+  return 'texts' in archive
+    ? memoryReader(archive.texts, `is not in ${ARCHIVE_FILE}`)
+    : unreadableArchive(archive.problem);
+}
+
+function unreadableArchive(cause: string): ReadTemplate {
+  const read = (): { problem: string } => ({ problem: `cannot be read, because ${ARCHIVE_FILE} ${cause}` });
+  return Object.assign(read, { list: read });
 }
 
 const NOT_INSIDE = { problem: 'is not a path inside the configuration directory' };
@@ -100,21 +118,26 @@ function filesIn(folder: string, wanted: RegExp, below = ''): readonly string[] 
   }
 }
 
-/** The text of a file; with `folder`, only if that is where it really lies. Never waits: a pipe is no file. */
 function readBounded(path: string, folder?: string): { text: string } | { problem: string } {
+  const found = readBytes(path, folder);
+  return 'bytes' in found ? textOfFile(found.bytes) : found;
+}
+
+/** With `folder`, it reads a file only if that is where it really lies. Never waits: a pipe is no file. */
+function readBytes(path: string, folder?: string): { bytes: Buffer } | { problem: string } {
   try {
     const real = realPath(path);
     if (folder !== undefined && !isInside(relative(realPath(folder), real))) return LINKS_OUTSIDE;
     const stats = statSync(real);
     if (!stats.isFile()) return { problem: 'is not a file' };
     if (stats.size > MAX_BYTES) return { problem: `is larger than ${MAX_BYTES} bytes` };
-    return textOfFile(readFileSync(real));
+    return { bytes: readFileSync(real) };
   } catch (error) {
     return problemOf(error);
   }
 }
 
-/** The text in a file's bytes. An install compresses the files of a large configuration with gzip. */
+/** The text in a file's bytes. Installs up to release 0.5 compressed each file of a large configuration with gzip. */
 export function textOfFile(bytes: Buffer): { text: string } | { problem: string } {
   try {
     const isCompressed = bytes.toString('hex', 0, 2) === '1f8b';

@@ -1,5 +1,6 @@
 import { type LineCounter, parseDocument } from 'yaml';
 import { Diagnostics } from '../mistakes/diagnostics.js';
+import { expandModuleArchive } from '../code/module-archive.js';
 import { expandDirectories, moduleDirectories } from '../code/module-directories.js';
 import { preparsed } from './preparsed.js';
 import { type ConfigDiagnostic, ConfigError } from '../render-config.js';
@@ -23,8 +24,8 @@ export function readSource(
   checkTemplate: CheckTemplate,
 ): Source {
   const { value, diagnostics } = readValue(text, file);
-  const root = expandDirectories(value, readTemplate, diagnostics);
-  const templates = new Templates({ file, text }, readTemplate, checkTemplate, diagnostics);
+  const { root, archived } = expandModuleArchive(expandDirectories(value, readTemplate, diagnostics), diagnostics);
+  const templates = new Templates({ file, text }, readTemplate, checkTemplate, diagnostics, archived);
   return { root, directories: moduleDirectories(value).map(([, path]) => path), templates, diagnostics };
 }
 
