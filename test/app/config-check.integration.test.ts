@@ -90,7 +90,7 @@ describe("the review of an install's ConfigMap", () => {
       binaryData: { 'templates.json.br': packArchive([['global.eta', text]]).toString('base64') },
     });
     expect(await review('ConfigMap', withTemplate('<% if ( %>'), withTemplate(''))).toMatchObject(
-      deniedWith('global.eta'),
+      deniedWith('the template does not compile'),
     );
   });
 });

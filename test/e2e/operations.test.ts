@@ -100,7 +100,14 @@ function productionSettings(): object {
 
 function upgradeForProduction(cluster: TestCluster, ...values: string[]): Promise<string> {
   const settings = `--set-json=extraContext=${JSON.stringify(productionSettings())}`;
-  return upgrade(cluster, settings, 'tcp.22=shop/web:80', 'extraContext.bind.http={*:9080}', ...values);
+  return upgrade(
+    cluster,
+    settings,
+    'upgradeCheck=false',
+    'tcp.22=shop/web:80',
+    'extraContext.bind.http={*:9080}',
+    ...values,
+  );
 }
 
 /** What `wait` says about a configuration that takes the route of the Ingress `login`. */

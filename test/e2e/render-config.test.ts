@@ -257,6 +257,19 @@ describe('a RenderConfig of a real kube-apiserver', () => {
     await poll(() => !hasAddress());
   });
 
+  it('that takes routes is held until the command in its status is run', async () => {
+    const patch = JSON.stringify({ spec: { extraContext: { controller: 'example.com/other' } } });
+    plane.mustKubectl(['patch', 'renderconfig', 'main', '-n', 'rendergate', '--type=merge', '-p', patch]);
+    const { message } = await condition('Programmed', 'False');
+    expect(message).toMatch(/objects would lose routes: ingresses shop\/later.*changed: extraContext.controller/);
+    expect(published()).toContain('backend shop_later');
+
+    plane.mustKubectl(/run kubectl (.*)/.exec(message)[1].split(' '));
+
+    await condition('Programmed', 'True');
+    await until(() => !published().includes('backend shop_later'));
+  });
+
   it('deleted: the last one keeps serving, with a warning', async () => {
     plane.mustKubectl(['delete', 'renderconfig', 'main', '-n', 'rendergate']);
     await server.log.wait(
