@@ -342,8 +342,9 @@ export class ConfigError extends Error {
   }
 }
 
-/** `file:line:column: field: message`. */
+/** `file:line:column: field: message`. A document that was never a file has no place. */
 export function formatDiagnostic(diagnostic: ConfigDiagnostic): string {
-  const field = diagnostic.field === '' ? '' : ` ${diagnostic.field}:`;
-  return `${diagnostic.file}:${diagnostic.line}:${diagnostic.column}:${field} ${diagnostic.message}`;
+  const field = diagnostic.field === '' ? '' : `${diagnostic.field}: `;
+  const place = diagnostic.file === '' ? '' : `${diagnostic.file}:${diagnostic.line}:${diagnostic.column}: `;
+  return `${place}${field}${diagnostic.message}`;
 }
