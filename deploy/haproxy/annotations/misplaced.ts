@@ -3,7 +3,7 @@ import { quote } from '../common/fields.js';
 import { annotationPath, type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { nearestName } from '../common/spelling.js';
 import { COMPATIBILITY, IMPLEMENTATION_SPECIFIC, isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
-import { isForeign, isNeutral } from './foreign.js';
+import { equivalentOf, isForeign, isNeutral } from './foreign.js';
 import { rejectIgnoredRule } from './misnamed.js';
 import { nginxRow, ownRow } from './table.js';
 
@@ -11,7 +11,10 @@ import { nginxRow, ownRow } from './table.js';
 const MAX_PREFIX_EDITS = 3;
 const CLASS_ANNOTATIONS = [COMPATIBILITY, IMPLEMENTATION_SPECIFIC];
 
-/** Finds them among the labels, and under a mistyped prefix. One of rendergate's that restricts access is denied. */
+/**
+ * Finds them among the labels, and under a mistyped or missing prefix. One of rendergate's that restricts access is denied,
+ * unless it has no prefix.
+ */
 export function checkMisplacedAnnotations(instance: Instance): void {
   const { annotations, labels } = instance.item.metadata;
   const report = (field: string, value: string | null | undefined, intended: string, fix: string): void => {
@@ -26,10 +29,19 @@ export function checkMisplacedAnnotations(instance: Instance): void {
   for (const [key, value] of Object.entries(annotations ?? {})) {
     const intended = withIntendedPrefix(key);
     if (intended !== undefined) report(annotationPath(key), value, intended, `rename it to ${intended}`);
+    else warnAboutMissingPrefix(instance, key);
   }
   for (const [key, value] of Object.entries(labels ?? {})) {
     report(`metadata.labels["${key}"]`, value, key, 'move it to metadata.annotations');
   }
+}
+
+/** Such a key can be another tool's, so it is never denied. A single word such as `canary` most likely is. */
+function warnAboutMissingPrefix(instance: Instance, key: string): void {
+  const row = key.includes('-') && !key.includes('/') ? equivalentOf(key) : undefined;
+  if (!row || instance.item.metadata.annotations?.[PREFIX + row.name] !== undefined) return;
+  const message = `${annotationPath(key)} has no effect without a prefix; rename it to ${PREFIX}${row.name}`;
+  warn(instance, 'AnnotationIgnored', message, SAME_IN_NGINX);
 }
 
 function withIntendedPrefix(key: string): string | undefined {

@@ -18,6 +18,12 @@ export function isInNetwork(address: string, network: string): boolean {
   return bits !== '' && bits.length === prefix.length && bits.startsWith(prefix.slice(0, Number(length)));
 }
 
+/** Whether a network such as 203.0.113.7/2 has bits set after its prefix. */
+export function hasHostBits(network: string): boolean {
+  const [address, length] = network.split('/');
+  return length !== undefined && bitsOf(address).includes('1', Number(length));
+}
+
 /** The test of an ACL for the clients in a network. */
 export function sourceIn(network: string): SafeText {
   return includesMappedIpv4(network) ? addressIn(text`src`, network) : text`src -n ${network}`;

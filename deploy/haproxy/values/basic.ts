@@ -1,4 +1,6 @@
 import { type Fault, isCidr, rawLines, type SafeText, size } from 'rendergate';
+import { SAME_IN_NGINX } from '../common/instance.js';
+import { hasHostBits } from '../common/ip-address.js';
 import type { ParseContext } from './annotation.js';
 
 export const BOOLEAN = '"true" or "false"';
@@ -45,6 +47,12 @@ export function parseNetworks(value: string, context: ParseContext): string[] {
   if (networks.length === 0) context.reject('contains no addresses');
   for (const network of networks) {
     if (!isCidr(network)) context.reject('contains an invalid IP address or CIDR range', { value: network });
+  }
+  const wide = networks.find(hasHostBits);
+  if (wide !== undefined) {
+    const fix = "correct the prefix length, or write the network's first address";
+    const message = `${context.name} ${wide} has host bits and covers the whole network; ${fix}`;
+    context.warn('NetworkHasHostBits', message, SAME_IN_NGINX);
   }
   return networks;
 }

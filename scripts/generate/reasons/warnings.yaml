@@ -361,6 +361,9 @@ Access rules and limits:
   LiteralWildcard:
     meaning: A required claim has a `*`, which is no wildcard.
     fix: "Write `{\"prefix\": \"team-\"}` in place of `team-*`, or list the values."
+  NetworkHasHostBits:
+    meaning: A network such as `203.0.113.7/2` has bits set after its prefix. It covers the whole network, not that address.
+    fix: Correct the prefix length, or write the network's first address.
   RateLimitKeyUnused:
     meaning: A limit by key counts addresses, or skips clients with certificates.
     fix: "Set what the message names: `rate-limit-key`, token verification or `rate-limit-shared`."
@@ -402,6 +405,9 @@ Annotations and fields:
   ErrorPagesLimited:
     meaning: "`custom-http-errors` does not replace a status that HAProxy itself sends."
     fix: Remove the status from the list, unless the application sends it too.
+  RedirectLoop:
+    meaning: "`permanent-redirect` or `temporal-redirect` leads to a host and path of the same Ingress, so requests loop."
+    fix: Use another host or path. To redirect to HTTPS, use `ssl-redirect`.
   RedirectNotRewritten:
     meaning: Only one of `proxy-redirect-from` and `proxy-redirect-to` is set.
     fix: Set both.
