@@ -1266,6 +1266,7 @@ spec:
         default: false
       latencySamplePercent:
         description: The share of the requests that the latency histogram observes. `0` turns the histogram off.
+        x-needs: routeMetrics
         type: integer
         minimum: 0
         maximum: 100
@@ -1285,23 +1286,27 @@ spec:
             x-fix: give the plain http or https URL of the collector's OTLP/HTTP port, such as http://collector.monitoring:4318
           samplePercent:
             description: The share of the requests that get a span.
+            x-needs: endpoint
             type: number
             minimum: 0
             maximum: 100
             x-implied: 1
           serviceName:
             description: The `service.name` of the spans. Without it, `OTEL_SERVICE_NAME` of the `follow` container, or else `rendergate`.
+            x-needs: endpoint
             type: string
             pattern: '^[\w.:/-]{1,128}$'
             examples: [edge]
             x-fix: give a name without spaces
           trustedClients:
             description: Addresses and networks whose [sampling decision](../guides/tracing.md#sampling-and-the-trace-context) is followed.
+            x-needs: endpoint
             type: array
             items: *network
             examples: [[10.0.0.0/8]]
           propagateUnsampled:
             description: A request that is not sampled starts a trace too, with the sampled flag unset.
+            x-needs: endpoint
             type: boolean
             x-implied: false
       requestId:
@@ -1335,6 +1340,7 @@ spec:
         default: deny
       defaultAnnotations:
         description: "[Annotations](#default-annotations) for every Ingress that does not set them."
+        x-entry-formats: { duration: '^rendergate\.dev/timeout-', networks: '(source-range|/limit-(white|allow)list)$' }
         type: object
         additionalProperties: { type: string }
         default: {}
@@ -1369,6 +1375,7 @@ spec:
             x-implied: none
           grants:
             description: The namespaces that may serve each host.
+            x-needs: { mode: [first, grants] }
             type: object
             propertyNames:
               pattern: '^(\*|(\*\.)?[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*)$'
@@ -1381,6 +1388,7 @@ spec:
             examples: [{ "*.shop.example.com": [shop] }]
           solverNamespaces:
             description: The namespaces that may answer ACME challenges for any host.
+            x-needs: { mode: [first, grants] }
             type: array
             items: { type: string, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$', x-fix: give the name of a namespace }
             examples: [[certificates]]
@@ -1436,14 +1444,14 @@ spec:
             # The parsers of the annotations with these names check the values.
             properties:
               url: { type: string, examples: ["http://login.auth.svc.cluster.local/check"], x-warn-only: true }
-              method: { type: string, examples: [POST], x-warn-only: true }
-              signin: { type: string, examples: ["https://login.example.com/start"], x-warn-only: true }
-              signinRedirectParam: { type: string, examples: [next], x-warn-only: true }
-              requestRedirect: { type: string, examples: [/start], x-warn-only: true }
-              requestHeaders: &headerNames { type: [array, string], items: { type: string }, examples: [[X-User]], x-warn-only: true }
+              method: { type: string, examples: [POST], x-needs: url, x-warn-only: true }
+              signin: { type: string, examples: ["https://login.example.com/start"], x-needs: url, x-warn-only: true }
+              signinRedirectParam: { type: string, examples: [next], x-needs: url, x-warn-only: true }
+              requestRedirect: { type: string, examples: [/start], x-needs: url, x-warn-only: true }
+              requestHeaders: &headerNames { type: [array, string], items: { type: string }, examples: [[X-User]], x-needs: url, x-warn-only: true }
               responseHeaders: *headerNames
-              alwaysSetCookie: { type: [boolean, string], examples: [true], x-warn-only: true }
-              timeout: { type: [integer, string], examples: [5], x-warn-only: true }
+              alwaysSetCookie: { type: [boolean, string], examples: [true], x-needs: url, x-warn-only: true }
+              timeout: { type: [integer, string], examples: [5], x-needs: url, x-warn-only: true }
           allowedHosts:
             description: The hosts that [tenants' URLs](external-authentication.md#restricting-tenants-urls) can have; any, if none is listed. `*.` stands for any labels, and the entry `$host` allows that variable. Write Services with the cluster's domain. A stored object with another host answers 403.
             type: array
@@ -1602,6 +1610,7 @@ spec:
         default: true
       global:
         description: "[Directives](#directives) for HAProxy's `global` section. Without `maxconn`, the limits on connections and downloads follow the container's memory."
+        x-entry-formats: { duration: '^(hard-stop-after|close-spread-time|grace|stats timeout)$' }
         type: object
         additionalProperties: &directive
           type: [string, number, boolean]
@@ -1611,6 +1620,7 @@ spec:
         x-warn-only: true
       defaults:
         description: The same for the `defaults` section.
+        x-entry-formats: { duration: '^timeout ' }
         type: object
         additionalProperties: *directive
         default: { timeout server: 60s, timeout client: 60s }

@@ -3,7 +3,8 @@ import type { WebhookMatch } from '../../src/cluster/webhook/webhook-configurati
 import { FROZEN_FILE, readFrozen } from '../../src/config/extends/frozen-config.js';
 import { shippedSettings } from '../../src/config/extends/base-config.js';
 import { CLUSTER_SCOPED } from '../../src/config/resources/cluster-scoped.js';
-import { NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/shipped-contract.js';
+import { UNUSED_SNIPPET } from '../../src/config/checks/unused-snippets.js';
+import { EXTENSION_POINTS, NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/shipped-contract.js';
 import { configFileOf } from '../../src/config/load-config.js';
 import { readOrThrow, templateReader } from '../../src/config/source/read-files.js';
 import { DEFAULT_CHECK_MEMORY } from '../../src/config/render-config.js';
@@ -23,11 +24,14 @@ import {
   STOP_FIRST,
 } from '../../src/install/pod.js';
 import { HAPROXY_PORTS, HEALTH_PORT, SERVICE_PORTS } from '../../src/install/ports.js';
+import { PROXY_ANNOTATION } from '../../src/install/proxy-annotations.js';
 import { PROXY_METRICS, WITHOUT_PROXY } from '../../src/install/proxy.js';
 import { REFUSALS } from '../../src/install/refusals.js';
 import * as reports from '../../src/install/route-reports.js';
 import { TCP_RULES } from '../../src/install/tcp-ports.js';
+import { valueSwitches } from '../../src/install/value-warnings.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
+import { NGINX_VALUES } from '../../src/install/values.js';
 import { LIMITED_WATCHES, NAMED_OBJECTS } from '../../src/install/watch-namespaces.js';
 import { PROBE, RENDER_CONFIGS } from '../../src/install/webhook.js';
 import { mapping, sequence } from './chart-yaml.js';
@@ -42,6 +46,9 @@ export function installData(): object {
   return {
     fallbacks: fallbacksOf(valuesSchema),
     valueLevels: valueLevels(),
+    switches: valueSwitches(),
+    proxyAnnotation: PROXY_ANNOTATION,
+    nginxValues: NGINX_VALUES,
     refusals: Object.fromEntries(formats),
     ports: {
       health: HEALTH_PORT,
@@ -86,9 +93,11 @@ export function shippedData(): object {
   const spec = JSON.stringify(valueAt(root, ['spec']), (key, value: unknown) => (isNeeded(key) ? value : undefined));
   const { text, read } = readFrozen();
   const frozen = readSource(text, FROZEN_FILE, read, () => []).root;
+  const snippets = [root, frozen].flatMap((one) => entriesOf(valueAt(one, ['spec', 'snippets'])).map(([name]) => name));
   return {
     spec: JSON.parse(spec) as unknown,
     settings: settingsData(jsonSchemaOf(valuesSchema), shippedSettings()),
+    snippets: { names: [...new Set(snippets)], extensionPoints: EXTENSION_POINTS, unused: UNUSED_SNIPPET },
     clusterScopedKinds: [...CLUSTER_SCOPED],
     frozenComponents: entriesOf(valueAt(frozen, ['spec', 'components'])).map(([name]) => name),
     limitedWatches: LIMITED_WATCHES,

@@ -1,8 +1,11 @@
 // What the chart gets from the table of settings.
 import { declaredPaths } from '../../src/config/schema/intended-field.js';
+import { DOUBTS, formatRules } from '../../src/config/settings/doubtful-values.js';
 import { entryOf, type SettingSchema, typesOf } from '../../src/config/settings/setting-schema.js';
+import { switchRules } from '../../src/config/settings/switches.js';
 import { SETTING_WATCHES } from '../../src/config/shipped-contract.js';
 import type { ValueSchema } from '../../src/install/default-values.js';
+import { NGINX_VALUES } from '../../src/install/values.js';
 
 /** With other templates, a setting can have another meaning. templates/_settings.tpl has the same condition. */
 const USES_SHIPPED_TEMPLATES = { properties: { config: { maxProperties: 0 }, renderConfig: { maxLength: 0 } } };
@@ -15,9 +18,10 @@ export function withSettings(values: ValueSchema, settings: SettingSchema): obje
     const fields = Object.entries(settings.properties ?? {}).filter(([name]) => isChosen(name));
     return { properties: { extraContext: helmSchema({ properties: Object.fromEntries(fields) }) } };
   };
+  const notValues = new Set([...names, ...NGINX_VALUES].filter((name) => !values.properties?.[name]));
   return {
     ...values,
-    patternProperties: { [`^(${names.filter((name) => !values.properties?.[name]).join('|')})$`]: {} },
+    patternProperties: { [`^(${[...notValues].join('|')})$`]: {} },
     if: USES_SHIPPED_TEMPLATES,
     then: {
       ...schemaOf((name) => !(name in SETTING_WATCHES)),
@@ -47,12 +51,15 @@ function helmSchema(schema: SettingSchema): object {
   };
 }
 
-/** For templates/_settings.tpl. */
+/** For templates/_settings.tpl and _warnings.tpl. */
 export function settingsData(values: ValueSchema, settings: SettingSchema): object {
   return {
     paths: declaredPaths(settings, ['extraContext']).map((path) => path.join('.')),
     notValues: Object.keys(settings.properties ?? {}).filter((name) => !values.properties?.[name]),
     outline: outlineOf(settings),
+    switches: switchRules(settings, ['extraContext']),
+    formats: formatRules(settings),
+    doubts: Object.fromEntries(Object.entries(DOUBTS).map(([format, message]) => [format, message('%[1]v')])),
   };
 }
 

@@ -38,6 +38,7 @@ import {
   Templates,
 } from './code/templates.js';
 import { refuseUnusedGroups } from './checks/unused-groups.js';
+import { unusedSnippetWarnings } from './checks/unused-snippets.js';
 import { MAX_CHARACTERS, normalizeLineEnds } from './source/yaml-text.js';
 
 export type { CheckTemplate, ReadTemplate, TemplateMistake } from './code/templates.js';
@@ -99,16 +100,19 @@ function parseSource(source: Source, checkTemplate: CheckTemplate): RenderConfig
     ...(own.directories?.length ? { moduleDirectories: own.directories } : {}),
   };
   const loaded = withOwnership(base ? withReplacedModules(merged, base) : merged, own.root, base?.root, diagnostics);
-  const settingWarnings = checkSettings(loaded, own, base);
+  const settingWarnings = checkSettings(loaded, source, base);
   // A module that could not be read would make every import of it look wrong.
   const modules = diagnostics.list.some(({ field }) => field.startsWith('spec.modules')) ? undefined : loaded.modules;
   throwAny([...mistakesOf(own, modules), ...(base === undefined ? [] : mistakesOf(base, modules))]);
   refuseUnusedGroups(loaded, diagnostics);
   checkFallbacks(loaded, checkTemplate, diagnostics);
   throwAny(diagnostics.list);
-  const warnings = [base && gatewayWarning(base.root, own.root), ...(base?.warnings ?? []), ...settingWarnings].filter(
-    (one) => one !== undefined,
-  );
+  const warnings = [
+    base && gatewayWarning(base.root, own.root),
+    ...(base?.warnings ?? []),
+    ...settingWarnings,
+    ...unusedSnippetWarnings(loaded, base?.root, checkTemplate),
+  ].filter((one) => one !== undefined);
   return warnings.length === 0 ? loaded : { ...loaded, warnings };
 }
 

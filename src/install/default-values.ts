@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { Needs } from '../config/settings/setting-schema.js';
 import { valuesSchema } from './values-schema.js';
 
 /** The JSON Schema of one value, as far as defaults and documentation need it. */
@@ -8,6 +9,7 @@ export interface ValueSchema {
   readonly description?: string;
   readonly default?: unknown;
   readonly properties?: Readonly<Record<string, ValueSchema>>;
+  readonly 'x-needs'?: Needs;
 }
 
 export function jsonSchemaOf(schema: z.ZodType): ValueSchema {

@@ -7,6 +7,8 @@ type Argument = string | number;
 export const REFUSALS = {
   ownConfigWithProxy: () =>
     'ownConfig installs no HAProxy, but it has spec.extends or the output haproxy.cfg; remove that, or use the value config instead',
+  nginxValue: () =>
+    "is a value of ingress-nginx's chart; run rendergate migrate, which translates that controller's settings into values for this one (see docs/guides/migrate.md)",
   publicInternalService: () =>
     'would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal',
   tcpPortInUse: (port) => `tcp.${port} needs a port that is already in use or above 65535; choose another`,

@@ -28,6 +28,8 @@ const targetPorts = z
   .prefault({})
   .describe("HAProxy's ports behind those of the Service.");
 
+const FOR_LOAD_BALANCER = { 'x-needs': { type: ['LoadBalancer'] } };
+
 const shared = {
   labels: strings.describe('Labels of the Service.'),
   annotations: strings.describe('Annotations of the Service.'),
@@ -42,19 +44,22 @@ const shared = {
     .max(2)
     .default([])
     .describe('`IPv4`, `IPv6` or both. Kubernetes does not let you change the first one later.'),
-  loadBalancerClass: z.string().default('').describe('The load balancer implementation.'),
+  loadBalancerClass: z.string().default('').meta(FOR_LOAD_BALANCER).describe('The load balancer implementation.'),
   loadBalancerIP: z
     .string()
     .regex(/^([\d.]+|[\da-fA-F.]*:[\da-fA-F:.]+)?$/, 'must be an IP address')
     .default('')
+    .meta(FOR_LOAD_BALANCER)
     .describe('The address to request from the load balancer.'),
   loadBalancerSourceRanges: z
     .array(z.string())
     .default([])
+    .meta(FOR_LOAD_BALANCER)
     .describe('The client networks that the load balancer admits.'),
   nodePorts: z
     .strictObject({ http: port, https: port, tcp: z.record(z.string(), port.unwrap()).optional() })
     .default({})
+    .meta({ 'x-needs': { type: ['LoadBalancer', 'NodePort'] } })
     .describe('Fixed node ports, such as `{ http: 30080, https: 30443, tcp: { "5432": 30432 } }`.'),
   targetPorts,
 };

@@ -4,6 +4,7 @@ import { valueAt } from '../config/schema/schema-issues.js';
 import { UsageError } from '../util/usage-error.js';
 import { offloadedPort } from './haproxy-ports.js';
 import { HAPROXY_PORTS } from './ports.js';
+import { acceptsProxyProtocol } from './proxy-annotations.js';
 import { REFUSALS } from './refusals.js';
 import type { Values } from './values-schema.js';
 
@@ -23,12 +24,9 @@ export function offloadedContext(values: Values): object {
 }
 
 /** On the HTTP port, only a PROXY header or a trusted proxy can say that a request was HTTPS. */
-export function redirectLoopWarnings({ extraContext }: RenderConfig, values: Values): string[] {
-  const listAt = (...path: string[]): unknown[] => [valueAt(extraContext, path) ?? []].flat();
-  const knowsScheme =
-    valueAt(extraContext, ['proxyProtocol', 'enabled']) === true ||
-    listAt('bind', 'options').includes('accept-proxy') ||
-    listAt('trustedProxies').length > 0;
+export function redirectLoopWarnings(config: RenderConfig, values: Values): string[] {
+  const trustedProxies = [valueAt(config.extraContext, ['trustedProxies']) ?? []].flat();
+  const knowsScheme = acceptsProxyProtocol(config) || trustedProxies.length > 0;
   return leadsTo('http', values) && !knowsScheme ? [REFUSALS.redirectLoop()] : [];
 }
 

@@ -5,6 +5,7 @@ import { serviceValues } from './service-values.js';
 
 // Give a new value `.default()`, which also applies if the value is null or, after `helm upgrade --reuse-values`, absent.
 // `.meta({ default })` sets only the entry in values.yaml. A `title` is a comment in that file.
+// `.meta({ 'x-needs' })` names the switch of a value, as in a schema of settings.
 const QUOTE = 'must be a string; put it in quotes';
 const mapping = z.record(z.string(), z.unknown()).default({});
 const strings = z.record(z.string(), z.string(QUOTE)).default({});
@@ -248,7 +249,7 @@ export const valuesSchema = z.strictObject({
       ),
   }),
   haproxy: z.strictObject({
-    replicas,
+    replicas: replicas.meta({ 'x-needs': { kind: ['Deployment'] } }),
     resources: mainResources.meta({
       default: { requests: { cpu: '250m', memory: '256Mi' }, limits: { memory: '2Gi' } },
     }),

@@ -6,6 +6,7 @@ import { ConfigError } from '../config/render-config.js';
 import { ownValue, reportIssues, valueAt } from '../config/schema/schema-issues.js';
 import { isRecord } from '../util/is-record.js';
 import { defaultValues, jsonSchemaOf } from './default-values.js';
+import { REFUSALS } from './refusals.js';
 import { valueNames, type Values, valuesSchema } from './values-schema.js';
 
 export interface ValuesFile {
@@ -24,6 +25,9 @@ interface Layer {
   readonly diagnostics: Diagnostics;
 }
 
+/** Mappings that show a values file to be one for ingress-nginx's chart. */
+export const NGINX_VALUES: readonly string[] = ['controller', 'defaultBackend'];
+
 const EMPTY = 'is empty; give it a value, or delete the line';
 
 /** In a plain scalar, where it stands for indentation or a separator. Between words it is text. */
@@ -32,6 +36,7 @@ const NO_BREAK_SPACE = /(?<=^[ -]*|[:,])\u00a0|\u00a0(?=#|$)/m;
 /** Merges files over the chart's defaults as Helm does: later ones win, and null removes a default. Throws ConfigError. */
 export function parseValues(files: readonly ValuesFile[]): ParsedValues {
   const layers = files.flatMap(layersOf);
+  layers.forEach(refuseNginxValues);
   throwMistakes(layers);
   const given = layers.reduce<unknown>((all, { value }) => overlay(all, value, 'keep'), {});
   const merged = overlay(defaultValues(), given, 'remove');
@@ -48,6 +53,11 @@ export function parseValues(files: readonly ValuesFile[]): ParsedValues {
   }
   throwMistakes(layers);
   throw result.error;
+}
+
+function refuseNginxValues({ value, diagnostics }: Layer): void {
+  const name = NGINX_VALUES.find((one) => isRecord(ownValue(value, one)));
+  if (name !== undefined) diagnostics.addToName([name], REFUSALS.nginxValue());
 }
 
 function valuesAndSettings(): FieldPath[] {

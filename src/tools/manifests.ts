@@ -12,11 +12,10 @@ import { applySizeWarnings, configMap } from '../install/config-map.js';
 import { servesGateways } from '../install/gateway-api.js';
 import { applyValues, documentOfValues, documentText } from '../install/installed-config.js';
 import { type ConfigFile, type InstallOptions, NAME } from '../install/manifest.js';
-import { misplacedValueWarnings } from '../install/misplaced-values.js';
 import { printInstallation, printRemoval } from '../install/print.js';
 import { describesProxy, hasProxy } from '../install/proxy.js';
 import { REFUSALS } from '../install/refusals.js';
-import { redirectLoopWarnings } from '../install/target-ports.js';
+import { valueWarnings } from '../install/value-warnings.js';
 import type { Values } from '../install/values-schema.js';
 import { type ParsedValues, parseValues, type ValuesFile } from '../install/values.js';
 import { UsageError } from '../util/usage-error.js';
@@ -43,21 +42,29 @@ export interface ManifestsOptions {
 /** Namespaces that uninstalling must never delete. */
 const SHARED: ReadonlySet<string> = new Set(['default', 'kube-node-lease', 'kube-public', 'kube-system']);
 
+interface ResolvedInstall {
+  readonly config: RenderConfig;
+  readonly options: InstallOptions;
+  /** What the values files set, without defaults. */
+  readonly given: unknown;
+}
+
 const NO_CHECK = "\nCorrect it, or pass --no-check if it needs the image's checker or files, or the cluster's objects.";
 
 /** Prints what `kubectl apply` installs, or with `uninstall` what `kubectl delete` removes. */
 export async function printManifests(flags: ManifestsOptions): Promise<void> {
-  const { config, options } = resolveInstall(flags);
+  const install = resolveInstall(flags);
+  const { config, options } = install;
   const isCustom = flags.values !== undefined || (flags.config ?? SHIPPED_CONFIG) !== SHIPPED_CONFIG;
   if (isCustom && flags.check !== false && !flags.uninstall && options.renderConfig === undefined)
     await requireChecked(config, NO_CHECK);
   process.stdout.write(flags.uninstall ? printRemoval(config, options) : printInstallation(config, options));
-  const found = [...warnings(flags, config, options), ...(flags.uninstall ? [] : configWarnings(config, options))];
+  const found = [...warnings(flags, config, options), ...(flags.uninstall ? [] : configWarnings(install))];
   for (const warning of found) process.stderr.write(`warning: ${warning}\n`);
 }
 
 /** Combines flags, values files and defaults. Throws UsageError and ConfigError. */
-export function resolveInstall(flags: ManifestsOptions): { config: RenderConfig; options: InstallOptions } {
+export function resolveInstall(flags: ManifestsOptions): ResolvedInstall {
   const { namespace } = flags;
   const parsed = parseValues((flags.values ?? []).map(readValuesFile));
   const values = { ...parsed.values, existingNamespace: flags.existingNamespace ?? parsed.values.existingNamespace };
@@ -69,7 +76,8 @@ export function resolveInstall(flags: ManifestsOptions): { config: RenderConfig;
   const replicas = flags.replicas ?? values.server.replicas;
   const haproxyImage = flags.haproxyImage ?? (values.haproxy.image || image);
   const renderConfig = flags.renderConfig ?? (values.renderConfig || undefined);
-  return { config, options: { namespace, fullname, values, files, image, replicas, haproxyImage, renderConfig } };
+  const options = { namespace, fullname, values, files, image, replicas, haproxyImage, renderConfig };
+  return { config, options, given: parsed.given };
 }
 
 function imageOf({ image: { repository, tag, digest } }: Values): string {
@@ -144,11 +152,10 @@ function warnings(
   return found;
 }
 
-function configWarnings(config: RenderConfig, options: InstallOptions): string[] {
+function configWarnings({ config, options, given }: ResolvedInstall): string[] {
   const found = [
     ...(config.warnings ?? []),
-    ...misplacedValueWarnings(options.values),
-    ...redirectLoopWarnings(config, options.values),
+    ...valueWarnings(config, { values: options.values, given }),
     ...configMap(config, options).flatMap(applySizeWarnings),
   ];
   if (options.values.haproxy.autoscaling.enabled) found.push(AUTOSCALING_WARNING);

@@ -35,6 +35,16 @@ describe.each([
     ]);
   });
 
+  it('warns of a field without its switch, but not of a default or beside a written false', () => {
+    const properties = { enabled: { type: 'boolean', default: false }, wait: { type: 'integer', default: 5 } };
+    const warnings = (pause) => load({ pause }, { pause: { type: 'object', default: {}, properties } }).warnings;
+    expect(warnings({ wait: 9 })).toEqual([
+      expect.stringContaining('wait has no effect unless extraContext.pause.enabled'),
+    ]);
+    expect(warnings({ wait: 5 })).toBeUndefined();
+    expect(warnings({ wait: 9, enabled: false })).toBeUndefined();
+  });
+
   it('shows no credential, also if the mistake is around it', () => {
     expect(() => load({ limits: { token: ['hunter2'] } })).toThrow(/^(?!.*hunter2).*token: is not valid/s);
     expect(() => load({ limits: [{ token: 'hunter2' }] })).toThrow(/^(?!.*hunter2).*limits: is not valid/s);
@@ -44,6 +54,8 @@ describe.each([
     [{ tpye: 'string' }, 'properties.own.tpye: there is no such field; did you mean "type"?'],
     [{ type: 'strng' }, /own.type: "strng" is not one of .*did you mean "string"/],
     [{ pattern: '(' }, 'own.pattern: is not a valid regular expression'],
+    [{ 'x-needs': ['mode'] }, 'own.x-needs: is not the name of a field'],
+    [{ 'x-entry-formats': { duration: '(' } }, 'duration: is not a valid regular expression'],
     ['string', 'own: "string" is not a mapping'],
   ])('is refused for %j', (own, message) => {
     expect(() => load({}, { own })).toThrow(message);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { findProgram } from '../../src/check/find-program.js';
 import { rendergate } from '../cli/run-cli.js';
+import { DOUBT } from '../mistakes/doubtful-values.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { PAGES, PROMETHEUS_TUTORIAL, read, TASKS, TUTORIAL, yamlExamples } from './pages.js';
@@ -42,4 +43,5 @@ it.each(yamlExamples('RenderConfig'))('the RenderConfig in $name renders and pas
   expect(code === 0 ? 'rendered' : `exit code ${code}: ${stderr}`).toBe('rendered');
   // An example that depends on internals would extend the frozen configuration, with a warning.
   expect(stderr).not.toContain('shipped-0.1');
+  expect(stderr).not.toMatch(DOUBT);
 });

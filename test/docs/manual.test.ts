@@ -2,9 +2,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { parseCheckedObject } from '../../src/app/load.js';
-import { documentOfValues } from '../../src/install/installed-config.js';
-import { parseValues } from '../../src/install/values.js';
+import { DOUBT } from '../mistakes/doubtful-values.js';
+import { warningsOfValues } from '../mistakes/value-warnings.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { cliReference } from '../../scripts/generate/cli-reference.js';
 import {
@@ -107,8 +106,6 @@ it('keeps internal terms out of the pages for operators', () => {
   expect(uses).toEqual([]);
 });
 
-it.each(yamlExamples('values'))('the values in $name are valid', (file) => {
-  expect(() =>
-    parseCheckedObject(documentOfValues(parseValues([file]), { fullname: 'rendergate', namespace: 'rendergate' })),
-  ).not.toThrow();
+it.each(yamlExamples('values'))('the values in $name are valid, and have an effect', ({ text }) => {
+  expect(warningsOfValues(text).filter((warning) => DOUBT.test(warning))).toEqual([]);
 });

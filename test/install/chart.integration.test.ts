@@ -10,6 +10,8 @@ import { installation } from '../../src/install/install.js';
 import type { Manifest } from '../../src/install/manifest.js';
 import { haproxyPodValues, serverPodValues } from '../../src/install/pod-values.js';
 import { findAssets } from '../e2e/setup/assets.js';
+import { DELIBERATE, DOUBTFUL } from '../mistakes/doubtful-values.js';
+import { warningsOfValues } from '../mistakes/value-warnings.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 
@@ -27,6 +29,19 @@ const idOf = ({ kind, metadata }: Manifest): string => `${kind} ${metadata.names
 
 function helm(...args: string[]): SpawnSyncReturns<string> {
   return spawnSync(program ?? 'helm', [...args, CHART, '--kube-version', '1.30.0'], { encoding: 'utf8' });
+}
+
+/** `helm template` prints no notes, so a copy of the chart has their warnings in an object. */
+function notedWarnings(values: object): string[] {
+  const [copy, file] = [join(scratch.path, 'chart'), join(scratch.path, 'noted.json')];
+  cpSync(CHART, copy, { recursive: true });
+  const template = '{{ include "rendergate.init" . }}warnings: {{ include "rendergate.settingWarnings" . | toJson }}';
+  writeFileSync(join(copy, 'templates/warnings.yaml'), template);
+  writeFileSync(file, JSON.stringify(values));
+  const args = ['template', copy, '--kube-version=1.30.0', '-s', 'templates/warnings.yaml', '-f', file];
+  const { stdout, stderr } = spawnSync(program ?? 'helm', args, { encoding: 'utf8' });
+  expect(stderr).toBe('');
+  return parse(stdout).warnings.match(/(?<=^WARNING: ).*/gm) ?? [];
 }
 
 /** Removes differences of form: Helm's labels, the grouping of RBAC rules, and how the configuration is serialized. */
@@ -164,19 +179,14 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
   });
 
   it('warns of a redirect loop if port 443 leads to the HTTP port and nothing tells the scheme', () => {
-    // `helm template` prints no notes, so a copy of the chart has their warnings in an object.
-    const copy = join(scratch.path, 'chart');
-    cpSync(CHART, copy, { recursive: true });
-    const template = '{{ include "rendergate.init" . }}warnings: {{ include "rendergate.settingWarnings" . | toJson }}';
-    writeFileSync(join(copy, 'templates/warnings.yaml'), template);
-    const warnings = (setting: string): unknown => {
-      const args = ['template', copy, '--kube-version=1.30.0', '-s', 'templates/warnings.yaml', '--set', setting];
-      return parse(spawnSync(program ?? 'helm', args, { encoding: 'utf8' }).stdout);
-    };
-    expect(warnings('service.targetPorts.https=http')).toEqual({ warnings: expect.stringContaining('HTTPS loop') });
-    expect(warnings('service.targetPorts.https=http,extraContext.proxyProtocol.enabled=true')).toEqual({
-      warnings: '',
-    });
+    const service = { targetPorts: { https: 'http' } };
+    expect(notedWarnings({ service })).toEqual([expect.stringContaining('HTTPS loop')]);
+    expect(notedWarnings({ service, extraContext: { proxyProtocol: { enabled: true } } })).toEqual([]);
+  });
+
+  it('warns of values that are valid and probably wrong, as `manifests` does', () => {
+    expect(notedWarnings(DOUBTFUL.values).sort()).toEqual(warningsOfValues(DOUBTFUL.values).sort());
+    expect(notedWarnings(DELIBERATE)).toEqual([]);
   });
 
   it('passes helm lint', () => {
@@ -195,6 +205,7 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
   it.each([
     ['server.replica=3', /replica/],
     ['ownConfig=rendergate.yaml', /ownConfig is not a YAML mapping .* --set-file/],
+    ['controller.replicaCount=2,defaultBackend.enabled=true', /controller is a value of ingress-nginx.*migrate/],
     ['admission.mode=audit', /admission.mode/],
     ['service.internal.enabled=true', /service.internal would get a public address/],
     ['hostOwnership.mode=first', /did you mean extraContext.hostOwnership\?/],

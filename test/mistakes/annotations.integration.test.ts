@@ -1,6 +1,8 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
+import { doubtfulValues, formatRules } from '../../src/config/settings/doubtful-values.js';
 import { openCluster, shippedWith, whileStored } from '../deploy/cluster.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from '../deploy/gateway-objects.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
@@ -81,6 +83,65 @@ describe.each([
 it('suggests the right name for an annotation that restricts nothing', async () => {
   const { said } = await review(withMetadata(plain, { annotations: { [`${OWN}timeout-sever`]: '5s' } }));
   expect(said).toContain('did you mean timeout-server?');
+});
+
+it.each([
+  ['allow-source-range', 'allow-source-range'],
+  ['whitelist-source-range', 'allow-source-range'],
+  ['timeout-server', 'timeout-server'],
+])('admits %s without a prefix, and names the right key', async (key, name) => {
+  expect(await review(withMetadata(plain, { annotations: { [key]: 'a' } }))).toEqual({
+    allowed: true,
+    said: expect.stringContaining(`rename it to ${OWN}${name}`),
+  });
+});
+
+it.each([
+  ['203.0.113.7/2', true],
+  ['10.0.0.0/8, 2001:db8::1/64', true],
+  ['203.0.113.7, 203.0.113.7/32, 192.0.0.0/2, 2001:db8::/32', false],
+])('admits the networks %s, and warns of host bits: %s', async (value, warns) => {
+  expect(await review(withMetadata(plain, { annotations: { [`${OWN}allow-source-range`]: value } }))).toEqual({
+    allowed: true,
+    said: warns ? expect.stringMatching(/allow-source-range \S+ has host bits/) : '',
+  });
+});
+
+it.each(['300', '203.0.113.7/2'])('warns of the default annotation %s wherever an Ingress would', (value) => {
+  const rules = formatRules(shippedSettings());
+  const keys = [...ownRows.map((row) => [OWN, row]), ...nginxRows.map((row) => [NGINX, row])];
+  const warned = keys
+    .filter(([prefix, row]) => parserWarns(row, value, prefix))
+    .map(([prefix, row]) => prefix + row.name);
+  const defaultAnnotations = Object.fromEntries(keys.map(([prefix, row]) => [prefix + row.name, value]));
+  expect(warned.length).toBeGreaterThan(1);
+  expect(doubtfulValues({ defaultAnnotations }, rules).map(({ path }) => path[1])).toEqual(warned);
+});
+
+function parserWarns({ name, parse }, value: string, prefix: string): boolean {
+  const reasons = [];
+  const reject = () => {
+    throw new Error('rejected');
+  };
+  try {
+    parse(value, { name, nginx: prefix === NGINX, extraContext: {}, reject, warn: (reason) => reasons.push(reason) });
+  } catch {
+    return false;
+  }
+  return reasons.some((reason) => ['TimeoutWithoutUnit', 'NetworkHasHostBits'].includes(reason));
+}
+
+it.each([
+  ['https://shop.test', true],
+  ['https://shop.test/?from=old', true],
+  ['https://shop.test$request_uri', true],
+  ['$scheme://${host}$uri$is_args$args', true],
+  ['https://www.shop.test$request_uri', false],
+  ['https://shop.test:8443/', false],
+  ['https://shop.test/of-another-ingress', false],
+])('admits a redirect to %s, and warns of a loop: %s', async (url, warns) => {
+  const { allowed, said } = await review(withMetadata(plain, { annotations: { [`${OWN}permanent-redirect`]: url } }));
+  expect({ allowed, warns: said.includes('permanent-redirect leads back') }).toEqual({ allowed: true, warns });
 });
 
 it('names an annotation on the Service', async () => {

@@ -1,5 +1,6 @@
 // The mistakes that people make in a YAML mapping, for every field of a JSON Schema.
 import { hash } from 'node:crypto';
+import { merge } from '../../src/config/extends/merge.js';
 
 export const JAVASCRIPT_ERROR = /TypeError|ReferenceError|is not a function|is not iterable|Cannot (read|destructure)/;
 
@@ -87,4 +88,39 @@ function valueMistakes(schema, path: string[], around) {
     ...OF_EACH_TYPE.filter(isWrong).map((value) => mistake('wrong type', value)),
     ...(choice ? [mistake('typing error', mistyped(choice)), mistake('another case', inOtherCase(choice))] : []),
   ];
+}
+
+/**
+ * For each field with a switch: a document that sets only that field, and one that also turns on its switches.
+ * It reads the schema independently of the product's rules.
+ */
+export function switchMistakes(schema, path: string[] = [], switches = []) {
+  const { properties } = schema;
+  if (properties === undefined) {
+    if (switches.length === 0) return [];
+    const document = nested(path, changedValue(schema));
+    const off = switches.filter(([, , isOnByDefault]) => !isOnByDefault);
+    const corrected = off.reduce((all, [at, value]) => merge(all, nested(at, value)), document);
+    return off.length === 0 ? [] : [{ field: path.join('.'), switch: off[0][0].join('.'), document, corrected }];
+  }
+  return Object.entries(properties).flatMap(([name, field]) => {
+    const needs = field['x-needs'] ?? {};
+    const named = typeof needs === 'string' ? [[needs, [changedValue(properties[needs])]]] : Object.entries(needs);
+    if (name !== 'enabled' && properties.enabled?.default === false) named.push(['enabled', [true]]);
+    const own = named.map(([key, [value]]) => [[...path, key], value, properties[key].default === value]);
+    return switchMistakes(field, [...path, name], [...switches, ...own]);
+  });
+}
+
+function nested(path: string[], value) {
+  return path.reduceRight((inner, name) => ({ [name]: inner }), value);
+}
+
+/** A value of the right type that is neither empty nor the default. */
+function changedValue(schema) {
+  if (schema.examples) return schema.examples[0];
+  if (schema.enum) return schema.enum.findLast((choice) => choice !== schema.default) ?? 'other';
+  const [type] = typesOf(schema);
+  if (type === 'array') return [schema.items.enum?.[0] ?? 'text/css'];
+  return { boolean: true, number: 7, object: { team: 'edge' }, string: 'X-Other' }[type];
 }

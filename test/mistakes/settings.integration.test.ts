@@ -1,7 +1,10 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { shippedSettings } from '../../src/config/extends/base-config.js';
 import { describeMistake, settingMistakes } from '../../src/config/settings/setting-mistakes.js';
+import { missingSwitches, switchRules } from '../../src/config/settings/switches.js';
 import { jsonSchemaOf } from '../../src/install/default-values.js';
 import { merge } from '../../src/config/extends/merge.js';
 import { parseConfigObject } from '../../src/config/parse-config.js';
@@ -13,7 +16,10 @@ import { ConfigError } from '../../src/config/render-config.js';
 import { renderCluster, shippedWith } from '../deploy/cluster.js';
 import { gateway, gatewayClass } from '../deploy/gateway-objects.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
-import { fieldMistakes } from './field-mistakes.js';
+import { PROJECT_ROOT } from '../support/project.js';
+import { DELIBERATE, DOUBT, DOUBTFUL } from './doubtful-values.js';
+import { fieldMistakes, switchMistakes } from './field-mistakes.js';
+import { warningsOfValues } from './value-warnings.js';
 
 const KINDS = ['typing error', 'another case', 'wrong level', 'wrong type'];
 const AS_INSTALLED = { gateway: { service: { selector: { app: 'haproxy' } } } };
@@ -129,4 +135,70 @@ describe('each chart value', () => {
     expect(refusal({ hostOwnership: {} })).toContain('did you mean extraContext.hostOwnership?');
     expect(refusal({ hostNetwork: true })).toContain('did you mean server.hostNetwork or haproxy.hostNetwork?');
   });
+});
+
+describe.each([
+  ['setting', shippedSettings()],
+  ['chart value', jsonSchemaOf(valuesSchema)],
+])('each %s with a switch', (_kind, schema) => {
+  const rules = switchRules(schema, []);
+  const mistakes = switchMistakes(schema);
+  const said = (document) =>
+    missingSwitches(document, rules).map(({ path, message }) => `${path.join('.')} ${message}`);
+
+  it('is named with its switch, until that is on', () => {
+    expect(mistakes.length).toBeGreaterThan(20);
+    for (const mistake of mistakes) {
+      expect(said(mistake.document)).toEqual([expect.stringMatching(`^${mistake.field} .* ${mistake.switch}[ ;]`)]);
+      expect(said(mistake.corrected)).toEqual([]);
+    }
+  });
+
+  it('is deliberate beside a written false', () => {
+    const withEnabled = mistakes.filter((mistake) => mistake.switch.endsWith('.enabled'));
+    expect(withEnabled.length).toBeGreaterThan(5);
+    const turnedOff = ({ corrected }) =>
+      JSON.parse(JSON.stringify(corrected).replace('"enabled":true', '"enabled":false'));
+    expect(withEnabled.map(turnedOff).flatMap(said)).toEqual([]);
+  });
+});
+
+describe('valid values', () => {
+  it('get a warning if they are probably wrong', () => {
+    const expected = DOUBTFUL.warnings.toSorted().map((start) => expect.stringContaining(start));
+    expect(warningsOfValues(DOUBTFUL.values).sort()).toEqual(expected);
+  });
+
+  it('get none if they are deliberate', () => {
+    expect(warningsOfValues(DELIBERATE)).toEqual([]);
+  });
+
+  it('get a warning for an IPv6 network with host bits', () => {
+    const realIpProxies = ['2001:db8::/32', '2001:db8::1/128', '2001:db8::1/64'];
+    expect(warningsOfValues({ extraContext: { realIpProxies } })).toEqual([expect.stringContaining('2001:db8::1/64')]);
+  });
+
+  it("get none in the providers' files, and only a true one in those of the chart's tests", () => {
+    const files = ['deploy/chart/providers', 'test/install/values'].flatMap((folder) =>
+      readdirSync(join(PROJECT_ROOT, folder)).map((name) => join(PROJECT_ROOT, folder, name)),
+    );
+    const warnings = files.flatMap((file) => warningsOfValues(readFileSync(file, 'utf8')));
+    expect(warnings.filter((warning) => DOUBT.test(warning))).toEqual([
+      expect.stringContaining('snippets.last has no effect'),
+      expect.stringContaining('certManager.issuerRef has no effect'),
+    ]);
+  });
+});
+
+it("points ingress-nginx's values to migrate", () => {
+  expect(() => warningsOfValues({ controller: { replicaCount: 2 }, rbac: {} })).toThrow(
+    /^[^\n]*rendergate migrate[^\n]*$/,
+  );
+  expect(() => warningsOfValues({ controller: 'example.com/own' })).toThrow('did you mean extraContext.controller?');
+});
+
+it('begins an error in a setting with its field', () => {
+  expect(() => warningsOfValues({ extraContext: { hsts: { maxAge: -1 } } })).toThrow(
+    /^spec.extraContext.hsts.maxAge: is/,
+  );
 });

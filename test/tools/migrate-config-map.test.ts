@@ -1,6 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
+import { shippedSettings } from '../../src/config/extends/base-config.js';
+import { doubtfulValues, formatRules } from '../../src/config/settings/doubtful-values.js';
+import { missingSwitches, switchRules } from '../../src/config/settings/switches.js';
 import { parseValues } from '../../src/install/values.js';
 import { controllersInFile } from '../../src/tools/migrate/controller.js';
 import { installationsOf } from '../../src/tools/migrate/installations.js';
@@ -32,13 +35,17 @@ const FORWARDED = {
 /** The values for an empty ConfigMap. */
 const DEFAULTS = { hsts, responseHeaders: { remove: ['Server'] } };
 
+const settings = shippedSettings();
+const [switches, formats] = [switchRules(settings, []), formatRules(settings)];
+
 let count = 0;
 
 async function translate(input: string | object[]) {
   const file = join(scratch.path, `${count++}.yaml`);
   writeFileSync(file, typeof input === 'string' ? input : documents(input));
   const [{ report }] = installationsOf(await controllersInFile(file, undefined), [], []);
-  parseValues([{ name: 'values.yaml', text: JSON.stringify(report.values) }]);
+  const { extraContext } = parseValues([{ name: 'values.yaml', text: JSON.stringify(report.values) }]).values;
+  expect([...missingSwitches(extraContext, switches), ...doubtfulValues(extraContext, formats)]).toEqual([]);
   return report;
 }
 

@@ -262,8 +262,470 @@ valueLevels:
       - issuerRef
     names:
       - issuerRef
+switches:
+  - switch:
+      path:
+        - haproxy
+        - kind
+      default: Deployment
+    values:
+      - Deployment
+    fields:
+      - path:
+          - haproxy
+          - replicas
+        default: 2
+    message: has no effect unless haproxy.kind is Deployment; set that, or remove this field
+  - switch:
+      path:
+        - haproxy
+        - hostPort
+        - enabled
+    fields:
+      - path:
+          - haproxy
+          - hostPort
+          - ports
+          - http
+        default: 80
+      - path:
+          - haproxy
+          - hostPort
+          - ports
+          - https
+        default: 443
+      - path:
+          - haproxy
+          - hostPort
+          - ports
+          - status
+        default: 0
+    message: has no effect unless haproxy.hostPort.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - haproxy
+        - autoscaling
+        - enabled
+    fields:
+      - path:
+          - haproxy
+          - autoscaling
+          - minReplicas
+        default: 2
+    message: has no effect unless haproxy.autoscaling.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - haproxy
+        - autoscaling
+        - enabled
+    fields:
+      - path:
+          - haproxy
+          - autoscaling
+          - maxReplicas
+        default: 10
+    message: has no effect unless haproxy.autoscaling.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - haproxy
+        - autoscaling
+        - enabled
+    fields:
+      - path:
+          - haproxy
+          - autoscaling
+          - targetCPUUtilizationPercentage
+        default: 80
+    message: has no effect unless haproxy.autoscaling.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - haproxy
+        - autoscaling
+        - enabled
+    fields:
+      - path:
+          - haproxy
+          - autoscaling
+          - targetMemoryUtilizationPercentage
+        default: 0
+    message: has no effect unless haproxy.autoscaling.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - haproxy
+        - autoscaling
+        - enabled
+    fields:
+      - path:
+          - haproxy
+          - autoscaling
+          - behavior
+        default: {}
+    message: has no effect unless haproxy.autoscaling.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+    fields:
+      - path:
+          - service
+          - loadBalancerClass
+        default: ""
+    message: has no effect unless service.type is LoadBalancer; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+    fields:
+      - path:
+          - service
+          - loadBalancerIP
+        default: ""
+    message: has no effect unless service.type is LoadBalancer; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+    fields:
+      - path:
+          - service
+          - loadBalancerSourceRanges
+        default: []
+    message: has no effect unless service.type is LoadBalancer; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+      - NodePort
+    fields:
+      - path:
+          - service
+          - nodePorts
+          - http
+      - path:
+          - service
+          - nodePorts
+          - https
+      - path:
+          - service
+          - nodePorts
+          - tcp
+    message: has no effect unless service.type is LoadBalancer or NodePort; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - type
+        default: LoadBalancer
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - externalTrafficPolicy
+        default: Local
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - labels
+        default: {}
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - annotations
+        default: {}
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - ipFamilyPolicy
+        default: ""
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - ipFamilies
+        default: []
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - loadBalancerClass
+        default: ""
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+    fields:
+      - path:
+          - service
+          - internal
+          - loadBalancerClass
+        default: ""
+    message: has no effect unless service.internal.type is LoadBalancer; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - loadBalancerIP
+        default: ""
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+    fields:
+      - path:
+          - service
+          - internal
+          - loadBalancerIP
+        default: ""
+    message: has no effect unless service.internal.type is LoadBalancer; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - loadBalancerSourceRanges
+        default: []
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+    fields:
+      - path:
+          - service
+          - internal
+          - loadBalancerSourceRanges
+        default: []
+    message: has no effect unless service.internal.type is LoadBalancer; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - nodePorts
+          - http
+      - path:
+          - service
+          - internal
+          - nodePorts
+          - https
+      - path:
+          - service
+          - internal
+          - nodePorts
+          - tcp
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - type
+      default: LoadBalancer
+    values:
+      - LoadBalancer
+      - NodePort
+    fields:
+      - path:
+          - service
+          - internal
+          - nodePorts
+          - http
+      - path:
+          - service
+          - internal
+          - nodePorts
+          - https
+      - path:
+          - service
+          - internal
+          - nodePorts
+          - tcp
+    message: has no effect unless service.internal.type is LoadBalancer or NodePort; set that, or remove this field
+  - switch:
+      path:
+        - service
+        - internal
+        - enabled
+    fields:
+      - path:
+          - service
+          - internal
+          - targetPorts
+          - http
+        default: http
+      - path:
+          - service
+          - internal
+          - targetPorts
+          - https
+        default: https
+    message: has no effect unless service.internal.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - certManager
+        - enabled
+    fields:
+      - path:
+          - certManager
+          - issuerRef
+        default: {}
+    message: has no effect unless certManager.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - networkPolicy
+        - haproxy
+        - enabled
+    fields:
+      - path:
+          - networkPolicy
+          - haproxy
+          - from
+        default: []
+    message: has no effect unless networkPolicy.haproxy.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - networkPolicy
+        - haproxy
+        - enabled
+    fields:
+      - path:
+          - networkPolicy
+          - haproxy
+          - to
+        default: []
+    message: has no effect unless networkPolicy.haproxy.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - serviceMonitor
+        - enabled
+    fields:
+      - path:
+          - serviceMonitor
+          - labels
+        default: {}
+    message: has no effect unless serviceMonitor.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - serviceMonitor
+        - enabled
+    fields:
+      - path:
+          - serviceMonitor
+          - interval
+        default: 30s
+    message: has no effect unless serviceMonitor.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - prometheusRule
+        - enabled
+    fields:
+      - path:
+          - prometheusRule
+          - labels
+        default: {}
+    message: has no effect unless prometheusRule.enabled is true; set that, or remove this field
+  - switch:
+      path:
+        - dashboard
+        - enabled
+    fields:
+      - path:
+          - dashboard
+          - labels
+        default:
+          grafana_dashboard: "1"
+    message: has no effect unless dashboard.enabled is true; set that, or remove this field
+proxyAnnotation:
+  pattern: (proxy[-_]?protocol|ppv2)[\w.-]*=(\*|true|on\b|v?[1-9])
+  message: makes the load balancer send the PROXY protocol, which HAProxy does not expect, so its requests fail; set extraContext.proxyProtocol.enabled to true, or remove the annotation
+nginxValues:
+  - controller
+  - defaultBackend
 refusals:
   ownConfigWithProxy: ownConfig installs no HAProxy, but it has spec.extends or the output haproxy.cfg; remove that, or use the value config instead
+  nginxValue: is a value of ingress-nginx's chart; run rendergate migrate, which translates that controller's settings into values for this one (see docs/guides/migrate.md)
   publicInternalService: would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal
   tcpPortInUse: tcp.%[1]v needs a port that is already in use or above 65535; choose another
   tcpUnwatched: "tcp.%[1]v is in the namespace %[2]v, which is not watched: add it to watchNamespaces"

@@ -2005,6 +2005,393 @@ settings:
             - string
             - number
             - boolean
+  switches:
+    - switch:
+        path:
+          - proxyProtocol
+          - enabled
+      fields:
+        - path:
+            - proxyProtocol
+            - networks
+          default: []
+      message: has no effect unless extraContext.proxyProtocol.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - hsts
+          - enabled
+      fields:
+        - path:
+            - hsts
+            - maxAge
+      message: has no effect unless extraContext.hsts.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - hsts
+          - enabled
+      fields:
+        - path:
+            - hsts
+            - includeSubDomains
+      message: has no effect unless extraContext.hsts.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - hsts
+          - enabled
+      fields:
+        - path:
+            - hsts
+            - preload
+      message: has no effect unless extraContext.hsts.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - http3
+          - enabled
+      fields:
+        - path:
+            - http3
+            - maxAge
+      message: has no effect unless extraContext.http3.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - compression
+          - enabled
+      fields:
+        - path:
+            - compression
+            - types
+      message: has no effect unless extraContext.compression.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - routeMetrics
+      fields:
+        - path:
+            - latencySamplePercent
+          default: 10
+      message: has no effect unless extraContext.routeMetrics is true; set that, or remove this field
+    - switch:
+        path:
+          - tracing
+          - endpoint
+      fields:
+        - path:
+            - tracing
+            - samplePercent
+      message: has no effect without extraContext.tracing.endpoint; set that, or remove this field
+    - switch:
+        path:
+          - tracing
+          - endpoint
+      fields:
+        - path:
+            - tracing
+            - serviceName
+      message: has no effect without extraContext.tracing.endpoint; set that, or remove this field
+    - switch:
+        path:
+          - tracing
+          - endpoint
+      fields:
+        - path:
+            - tracing
+            - trustedClients
+      message: has no effect without extraContext.tracing.endpoint; set that, or remove this field
+    - switch:
+        path:
+          - tracing
+          - endpoint
+      fields:
+        - path:
+            - tracing
+            - propagateUnsampled
+      message: has no effect without extraContext.tracing.endpoint; set that, or remove this field
+    - switch:
+        path:
+          - requestId
+          - enabled
+      fields:
+        - path:
+            - requestId
+            - header
+          default: X-Request-ID
+      message: has no effect unless extraContext.requestId.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - requestId
+          - enabled
+      fields:
+        - path:
+            - requestId
+            - inResponse
+          default: false
+      message: has no effect unless extraContext.requestId.enabled is true; set that, or remove this field
+    - switch:
+        path:
+          - hostOwnership
+          - mode
+      values:
+        - first
+        - grants
+      fields:
+        - path:
+            - hostOwnership
+            - grants
+      message: has no effect unless extraContext.hostOwnership.mode is first or grants; set that, or remove this field
+    - switch:
+        path:
+          - hostOwnership
+          - mode
+      values:
+        - first
+        - grants
+      fields:
+        - path:
+            - hostOwnership
+            - solverNamespaces
+      message: has no effect unless extraContext.hostOwnership.mode is first or grants; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - method
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - signin
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - signinRedirectParam
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - requestRedirect
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - requestHeaders
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - responseHeaders
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - alwaysSetCookie
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+    - switch:
+        path:
+          - externalAuth
+          - global
+          - url
+      fields:
+        - path:
+            - externalAuth
+            - global
+            - timeout
+      message: has no effect without extraContext.externalAuth.global.url; set that, or remove this field
+  formats:
+    - path:
+        - proxyProtocol
+        - networks
+      format: networks
+    - path:
+        - trustedProxies
+      format: networks
+    - path:
+        - realIpProxies
+      format: networks
+    - path:
+        - tracing
+        - trustedClients
+      format: networks
+    - path:
+        - defaultAnnotations
+      format: duration
+      names: ^rendergate\.dev/timeout-
+    - path:
+        - defaultAnnotations
+      format: networks
+      names: (source-range|/limit-(white|allow)list)$
+    - path:
+        - destinations
+        - deniedNetworks
+      format: networks
+    - path:
+        - destinations
+        - exemptNetworks
+      format: networks
+    - path:
+        - externalAuth
+        - deniedNetworks
+      format: networks
+    - path:
+        - externalAuth
+        - exemptNetworks
+      format: networks
+    - path:
+        - gateway
+        - staticAddresses
+      format: networks
+    - path:
+        - gateway
+        - service
+        - loadBalancerSourceRanges
+      format: networks
+    - path:
+        - global
+      format: duration
+      names: ^(hard-stop-after|close-spread-time|grace|stats timeout)$
+    - path:
+        - defaults
+      format: duration
+      names: "^timeout "
+  doubts:
+    duration: has no unit, so it is %[1]v ms; write %[1]vs for seconds, or %[1]vms
+    networks: has %[1]v, which has host bits and covers the whole network; correct the prefix length, or write the network's first address
+snippets:
+  names:
+    - extra-global
+    - extra-frontend
+    - extra-backend
+    - backend-session-cookie
+    - backend-session-token
+    - backend-auth
+    - backend-userlist
+    - backend-body-limit
+    - backend-canary
+    - frontend-canary
+    - backend-client-certificate
+    - backend-client-limits
+    - limit-owners
+    - limit-sections
+    - backend-cors
+    - backend-fallback
+    - backend-endpoints
+    - backend-error-pages
+    - error-pages-frontend
+    - backend-external-auth
+    - external-auth-proxy
+    - external-auth-tls
+    - backend-fixed-responses
+    - backend-forwarded-for
+    - frontend-reserved-hosts
+    - backend-http2
+    - frontend-http3
+    - global-http3
+    - backend-https
+    - backend-jwt
+    - jwt-providers
+    - backend-mirroring
+    - mirror-frontend
+    - backend-snippet-rewrite
+    - backend-snippet-test
+    - frontend-client-hello
+    - backend-forwarded-host
+    - backend-proxy-headers
+    - backend-redirect
+    - backend-response-rewrite
+    - backend-paths
+    - backend-rewrite
+    - backend-connection-ranges
+    - backend-source-ranges
+    - backend-deadline
+    - backend-retries
+    - backend-zone
+    - frontend-zones
+    - backend-status
+    - backend-grpc-status
+    - backend-destination
+    - backend-servers
+    - backend-sections
+    - lua-global
+    - lua-routes
+    - limit-routes
+    - frontend-expect
+    - frontend-handover
+    - frontend-client-address
+    - frontend-headers
+    - frontend-settings
+    - frontend-target
+    - connection-share
+    - log-requests
+    - log-connections
+    - log-reasons
+    - log-unserved
+    - trace-requests
+    - route-metrics
+    - tcp-frontend
+    - frontend-status-port
+    - frontend-passthrough
+    - gateway-frontend
+    - gateway-sessions
+    - gateway-handover
+    - gateway-binds
+    - stream-frontend
+    - backend-https-redirect
+    - backend-access
+    - backend-limits
+    - backend-redirects
+    - backend-affinity
+    - backend-rewrite-target
+    - backend-upstream
+    - cors-rules
+    - httproute-cors
+    - httproute-path
+    - httproute-redirect
+    - gateway-global
+  extensionPoints:
+    - extra-global
+    - extra-frontend
+    - extra-backend
+  unused: has no effect, because no template renders it
 clusterScopedKinds:
   - APIService
   - ClusterRole

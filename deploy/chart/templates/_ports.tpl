@@ -26,8 +26,7 @@
 {{- define "rendergate.redirectLoopWarning" -}}
 {{- if include "rendergate.leadsTo" (list . "http") }}
   {{- $context := (include "rendergate.spec" . | fromJson).extraContext }}
-  {{- $hasOption := toJson ($context.bind).options | contains "accept-proxy" }}
-  {{- if not (or ($context.proxyProtocol).enabled $hasOption $context.trustedProxies) }}
+  {{- if not (or (include "rendergate.acceptsProxyProtocol" .) $context.trustedProxies) }}
     {{- printf "WARNING: %s\n" .Install.refusals.redirectLoop }}
   {{- end }}
 {{- end }}

@@ -3,14 +3,22 @@
 {{/* Takes the root. Fails for a mistake that the servers would refuse, and prints a line for each other one. */}}
 {{- define "rendergate.settingWarnings" -}}
 {{- $settings := .Shipped.settings }}
+{{- range .Install.nginxValues }}
+  {{- if kindIs "map" (get $.Values .) }}{{ fail (printf "%s %s" . $.Install.refusals.nginxValue) }}{{ end }}
+  {{- if and (hasKey $.Values .) (not (has . $settings.notValues)) }}{{ fail (printf "%s is not a value of the chart" .) }}{{ end }}
+{{- end }}
 {{- range $settings.notValues }}
   {{- if hasKey $.Values . }}{{ fail (printf "%s is not a value of the chart; did you mean extraContext.%s?" . .) }}{{ end }}
 {{- end }}
 {{- include "rendergate.misplacedValueWarnings" . }}
+{{- include "rendergate.valueSwitchWarnings" . }}
 {{- if not (or .Values.renderConfig .Values.ownConfig) }}
   {{- include "rendergate.redirectLoopWarning" . }}
+  {{- include "rendergate.proxyAnnotationWarnings" . }}
   {{- $place := dict "root" . "path" "extraContext" "value" .Values.extraContext "outline" $settings.outline }}
   {{- include "rendergate.checkSetting" $place }}
+  {{- include "rendergate.doubtfulSettingWarnings" . }}
+  {{- include "rendergate.unusedSnippetWarnings" . }}
 {{- end }}
 {{- end }}
 

@@ -9,9 +9,11 @@ import { entriesOf, ownValue, reportIssues, valueAt } from '../schema/schema-iss
 import { jsonMapping } from '../schema/schema.js';
 import { FROZEN_SETTINGS, SETTING_WATCHES } from '../shipped-contract.js';
 import type { Source } from '../source/source-document.js';
+import { doubtfulValues, formatRules } from './doubtful-values.js';
 import { withDefaults } from './setting-defaults.js';
 import { describeMistake, type SettingMistake, settingMistakes } from './setting-mistakes.js';
-import { type SettingSchema, settingSchema } from './setting-schema.js';
+import { settingSchema } from './setting-schema.js';
+import { missingSwitches, switchRules } from './switches.js';
 
 const SCHEMA: FieldPath = ['spec', 'extraContextSchema'];
 const SETTINGS: FieldPath = ['spec', 'extraContext'];
@@ -45,13 +47,20 @@ function writtenPath(root: unknown, path: PropertyKey[]): PropertyKey[] {
   return path.at(-1) === 0 && !Array.isArray(valueAt(root, parent)) ? parent : path;
 }
 
-/** Adds the errors in the settings to the document's diagnostics, and returns the warnings. */
+/**
+ * Adds the errors in the settings to the document's diagnostics, and returns the warnings.
+ * @param own The document as it is written, without defaults.
+ */
 export function checkSettings(config: RenderConfig, own: Source, base: Base | undefined): string[] {
   const { extraContext, extraContextSchema: schema } = config;
   if (schema === undefined) return [];
-  const found = valueAt(own.root, SCHEMA)
-    ? mistakesInTime(extraContext, schema, own.diagnostics)
-    : settingMistakes(extraContext, schema);
+  const given = valueAt(own.root, SETTINGS);
+  const find = (): readonly SettingMistake[] => [
+    ...settingMistakes(extraContext, schema),
+    ...missingSwitches(given, switchRules(schema, ['extraContext'])),
+    ...doubtfulValues(given, formatRules(schema)),
+  ];
+  const found = valueAt(own.root, SCHEMA) ? mistakesInTime(find, own.diagnostics) : find();
   const mistakes = base === undefined ? found : asExtension(found, config, base);
 
   for (const { path, part, message } of mistakes.filter(({ isError }) => isError)) {
@@ -63,8 +72,7 @@ export function checkSettings(config: RenderConfig, own: Source, base: Base | un
   return omitted === 0 ? warnings : [...warnings, `extraContext has ${omitted} more mistakes`];
 }
 
-function mistakesInTime(settings: unknown, schema: SettingSchema, diagnostics: Diagnostics): readonly SettingMistake[] {
-  const find = (): readonly SettingMistake[] => settingMistakes(settings, schema);
+function mistakesInTime(find: () => readonly SettingMistake[], diagnostics: Diagnostics): readonly SettingMistake[] {
   try {
     return runInNewContext('find()', { find }, { timeout: TIME_LIMIT_MS }) as ReturnType<typeof find>;
   } catch (error) {

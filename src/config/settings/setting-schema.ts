@@ -3,9 +3,14 @@ import * as z from 'zod';
 
 const TYPES = ['object', 'array', 'string', 'integer', 'number', 'boolean'] as const;
 const FORMATS = ['ip', 'cidr', 'port'] as const;
+const ENTRY_FORMATS = ['duration', 'networks'] as const;
 
 export type SettingType = (typeof TYPES)[number];
 export type SettingFormat = (typeof FORMATS)[number];
+export type EntryFormat = (typeof ENTRY_FORMATS)[number];
+
+/** The name of a field that must be set, or that name with the values that count. */
+export type Needs = string | Readonly<Record<string, readonly string[]>>;
 
 /** docs/reference/settings-schema.md describes the keywords. */
 export interface SettingSchema {
@@ -29,20 +34,23 @@ export interface SettingSchema {
   readonly required?: readonly string[];
   readonly additionalProperties?: boolean | SettingSchema;
   readonly propertyNames?: SettingSchema;
+  readonly 'x-entry-formats'?: Readonly<Partial<Record<EntryFormat, string>>>;
   readonly 'x-fix'?: string;
   readonly 'x-implied'?: unknown;
+  readonly 'x-needs'?: Needs;
   readonly 'x-refers-to'?: string;
   readonly 'x-warn-only'?: boolean | readonly (SettingType | 'empty')[];
 }
 
 const count = z.int().min(0);
+const pattern = z.string().refine(isRegularExpression, 'is not a valid regular expression');
 const nested: z.ZodType = z.lazy(() => settingSchema);
 
 /** The keywords that judge a value without looking at its entries. */
 const valueKeywords = {
   type: z.preprocess((type) => [type].flat(), z.array(z.enum(TYPES)).min(1)),
   enum: z.array(z.union([z.string(), z.number(), z.boolean()], 'is not a string, a number or a boolean')).min(1),
-  pattern: z.string().refine(isRegularExpression, 'is not a valid regular expression'),
+  pattern,
   format: z.enum(FORMATS),
   minLength: count,
   maxLength: count,
@@ -66,8 +74,13 @@ export const settingSchema = z
     required: z.array(z.string()),
     additionalProperties: z.preprocess((value) => (typeof value === 'boolean' ? {} : value), nested),
     propertyNames: nested,
+    'x-entry-formats': z.partialRecord(z.enum(ENTRY_FORMATS), pattern),
     'x-fix': z.string(),
     'x-implied': z.unknown(),
+    'x-needs': z.union(
+      [z.string(), z.record(z.string(), z.array(z.string()).min(1))],
+      'is not the name of a field, or a mapping such as { mode: [first, grants] }',
+    ),
     'x-refers-to': z.string(),
     'x-warn-only': z.preprocess(
       (value) => (typeof value === 'boolean' ? [] : value),
