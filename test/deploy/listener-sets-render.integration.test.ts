@@ -105,6 +105,21 @@ describe('attachment', () => {
     expect(warnings.join()).toContain('Gateway infra/edge not found');
   });
 
+  it('is accepted, with its routes, while it waits for its first certificate', async () => {
+    const set = listenerSet('a/x', [https('web', 'a.test', { name: 'pending' })]);
+    const route = setRoute('a/x');
+    await store(set, route);
+    expect(problemsOf(cluster, set)).toEqual([
+      'Accepted=True ListenersNotValid',
+      'Programmed=False ListenersNotValid',
+      'web Programmed=False Invalid',
+      'web ResolvedRefs=False InvalidCertificateRef',
+    ]);
+    expect([reasonsOf(route), deployed(edge).attachedListenerSets]).toEqual([['Accepted'], 1]);
+    await store(tlsSecret('a/pending', pair));
+    expect(problemsOf(cluster, set)).toEqual([]);
+  });
+
   it('needs a ReferenceGrant for the ListenerSet, not for the Gateway', async () => {
     const set = listenerSet('infra/x', [https('web', 'a.test', { namespace: 'b', name: 'tls' })]);
     const grant = (kind: string): object => referenceGrant('b', kind, { kind, namespace: 'infra' }, { kind: 'Secret' });

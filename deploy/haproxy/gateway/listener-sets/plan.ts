@@ -1,9 +1,9 @@
 import { objectKey, warn } from '../../common/instance.js';
 import { MAX_PORTS, MAX_PORTS_OF_NAMESPACE } from './limits.js';
-import { listenerSetStatus } from './status.js';
+import { hasAcceptedListener, listenerSetStatus } from './status.js';
 import { publishPlannedListeners } from '../index/sources.js';
 import { reportListeners } from '../listeners/warnings.js';
-import { conflictOf, isValid, planListener } from '../listeners/listeners.js';
+import { conflictOf, planListener } from '../listeners/listeners.js';
 import { keyOf } from '../parent-gateway.js';
 import { isSupported } from '../listeners/protocols.js';
 import { declareListeners } from '../traffic.js';
@@ -77,7 +77,7 @@ export function publishListenerSetPlan(instance: ListenerSetInstance): void {
     const optional = { ...(hostname && { hostname }), ...(passthrough && { passthrough }) };
     shared.publish(`listeners of ${gateway}`, id, { id, socket, port, protocol, programmed, ...optional });
   });
-  if (!rejected && listeners.some(isValid)) shared.publish(`attached to ${gateway}`, key, true);
+  if (!rejected && hasAcceptedListener(listeners)) shared.publish(`attached to ${gateway}`, key, true);
   const hasAddress = state?.hasAddress ?? false;
   shared.publish('status', key, listenerSetStatus(instance.item, listeners, outcomes ?? [], rejected, hasAddress));
   declareListeners(instance, parent, listeners, {

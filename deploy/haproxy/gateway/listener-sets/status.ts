@@ -6,6 +6,15 @@ import type { ListenerOutcome, ListenerSpec, ParentStatus, Problem } from '../ty
 const NO_ADDRESS = { reason: 'ParentNotProgrammed', message: 'the Gateway has no address yet; see its status' };
 
 /**
+ * A listener that waits for its certificate counts, because cert-manager can issue one only after external-dns has seen an
+ * accepted set. One that may not use its Secret does not, as conformance requires.
+ */
+export function hasAcceptedListener(listeners: ListenerSpec[]): boolean {
+  const isPermitted = ({ unresolved }: ListenerSpec) => !unresolved.some(({ reason }) => reason === 'RefNotPermitted');
+  return listeners.some((listener) => isValid(listener) || (!listener.rejected && isPermitted(listener)));
+}
+
+/**
  * The status once the configuration is deployed, without attachedRoutes.
  * @param rejected Why the whole set is not served.
  */
@@ -16,8 +25,10 @@ export function listenerSetStatus(
   rejected: Problem | undefined,
   hasAddress: boolean,
 ): ParentStatus {
-  const isAccepted = listeners.some(isValid);
-  const invalid = isAccepted ? undefined : { reason: 'ListenersNotValid', message: 'no listener is valid' };
+  const isAccepted = hasAcceptedListener(listeners);
+  const invalid = listeners.some(isValid)
+    ? undefined
+    : { reason: 'ListenersNotValid', message: 'no listener is valid' };
   const conditions = [
     rejected ? summarize(item, 'Accepted', [rejected]) : listenersCondition(item, listeners, isAccepted),
     summarize(item, 'Programmed', [rejected ?? invalid ?? (hasAddress ? undefined : NO_ADDRESS)]),
