@@ -19,7 +19,10 @@ it.each([
   ['a name that the class does not read', false, { [WHITELIST]: '::1' }, { [ALLOW]: '10.0.0.0/8' }],
 ])('adds the defaults for %s', (_title, nginx, annotations, added) => {
   const extraContext = { defaultAnnotations: { [ALLOW]: '10.0.0.0/8', [`${NGINX}limit-rps`]: '5' } };
-  const { item } = withDefaultAnnotations({ item: { metadata: { annotations } }, extraContext }, nginx);
+  const { item } = withDefaultAnnotations(
+    { item: { metadata: { annotations } }, extraContext, renderSubject: { alias: 'ingresses' } },
+    nginx,
+  );
   expect(item.metadata.annotations).toEqual({ ...annotations, ...added });
 });
 

@@ -1,27 +1,46 @@
 // extraContext.defaultAnnotations: the operator's values for annotations that an Ingress does not set.
 import type { Fault } from 'rendergate';
+import { isAcmeSolver } from '../common/acme-solver.js';
 import type { Instance } from '../common/instance.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
+import { accessAnnotationKeys } from './access.js';
 import { readAnnotations } from './read.js';
 import { nginxRow, ownRow } from './table.js';
 
 /**
  * The instance, with the default annotations added to its Ingress. A default applies unless the Ingress sets the same
- * row under a name that its class reads.
+ * row under a name that its class reads. An exempt solver is left without any annotation.
  * @param nginx Whether the class opts in to ingress-nginx compatibility.
  */
 export function withDefaultAnnotations<T extends Instance>(instance: T, nginx = false): T {
-  const { item, extraContext } = instance;
+  const { item } = instance;
+  const defaults = defaultsOf(instance, nginx);
+  if (Object.keys(defaults).length === 0) return instance;
+  const annotations = isExemptSolver(instance, nginx) ? {} : { ...item.metadata.annotations, ...defaults };
+  return { ...instance, item: { ...item, metadata: { ...item.metadata, annotations } } };
+}
+
+/**
+ * Whether only a default access rule would keep a certificate authority from this Ingress. It is then served like a solver
+ * in an application's Ingress, so that no rewrite can turn a challenge into another request.
+ */
+export function isExemptSolver(instance: Instance, nginx = false): boolean {
+  return (
+    accessAnnotationKeys(defaultsOf(instance, nginx)).length > 0 &&
+    isAcmeSolver(instance) &&
+    accessAnnotationKeys(instance.item.metadata.annotations).length === 0
+  );
+}
+
+function defaultsOf({ item, extraContext }: Instance, nginx: boolean): Record<string, string> {
   const own = item.metadata.annotations ?? {};
   const isRead = (key: string): boolean => nginx || isOwn(key);
   const isSet = (key: string): boolean => isRead(key) && (own[key] ?? null) !== null;
   const defaults = Object.entries(extraContext.defaultAnnotations ?? {}).filter(
     ([key]) => isRead(key) && keysOfRow(key)?.some(isSet) === false,
   );
-  if (defaults.length === 0) return instance;
-  const annotations = { ...own, ...Object.fromEntries(defaults) };
-  return { ...instance, item: { ...item, metadata: { ...item.metadata, annotations } } };
+  return Object.fromEntries(defaults);
 }
 
 /** Refuses the configuration for a default that every Ingress would be denied for. */

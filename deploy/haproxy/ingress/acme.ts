@@ -3,8 +3,11 @@
 import { isChallengePath } from '../common/url-paths.js';
 import type { IngressRules, PathRule } from './types.js';
 
-/** Moves challenge paths out of `hosts`, so that they claim no host, and marks the backends of in-place solvers. */
-export function separateChallenges(rules: IngressRules): IngressRules {
+/**
+ * Moves challenge paths out of `hosts`, so that they claim no host, and marks the backends of in-place solvers.
+ * @param isExempt Whether an Ingress that has only challenges is treated like those.
+ */
+export function separateChallenges(rules: IngressRules, isExempt: () => boolean): IngressRules {
   const { backends, fallback } = rules;
   const isChallenge = ({ path }: PathRule) => isChallengePath(path);
   if (!rules.hosts.some(({ routes }) => routes.some(isChallenge))) return rules;
@@ -31,10 +34,11 @@ export function separateChallenges(rules: IngressRules): IngressRules {
   const hadNoRules = fallback !== null && used.length === 0 && challenges.length === hosts.length;
   if (hadNoRules && hosts.every(({ host, routes }) => host !== '*' && routes.length === 0))
     hosts.push({ host: '*', routes: [] });
+  // The annotations of an Ingress that has only challenges are meant for the solver.
+  const keepsAnnotations = applications.size === 0 && !isExempt();
   return {
-    // The annotations of an Ingress that has only challenges are meant for the solver.
     backends: backends.map((one) =>
-      applications.size === 0 || applications.has(one.service) ? one : { ...one, solver: true },
+      keepsAnnotations || applications.has(one.service) ? one : { ...one, solver: true },
     ),
     challenges,
     fallback,

@@ -1,3 +1,4 @@
+import { isExemptSolver } from '../annotations/defaults.js';
 import { fail } from 'rendergate';
 import { accessSettings } from '../annotations/access.js';
 import type { Settings } from '../annotations/table.js';
@@ -62,11 +63,12 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
   const fallback =
     defaultBackend === null ? null : addBackend(instance, backends, defaultBackend, 'spec.defaultBackend');
   if (defaultBackend !== null && fallback === null) declareIgnored(instance, 'spec.defaultBackend');
-  const read = separateChallenges({
+  const given = {
     backends: settings.nginx ? backends.map((backend) => ({ ...backend, nginx: true })) : backends,
     fallback,
     hosts: [...hosts].map(([host, routes]) => ({ host, routes })),
-  });
+  };
+  const read = separateChallenges(given, () => isExemptSolver(instance, settings.nginx));
   if (settings.appRoot && !settings.canary) addRootRoutes(read);
   return read;
 }

@@ -191,7 +191,10 @@ it("keeps the operator's default off an ACME solver, and only off that", async (
   const rules = [rule('api.test', ['Exact', '/.well-known/acme-challenge/abc', 'web'])];
   const objects = [ingressClass, api({}), ingress('shop', 'solver', { rules })];
   const config = (await renderCluster(objects, { jwtProviders, defaultAnnotations })).get('haproxy.cfg');
-  expect(config).toMatch(/^backend shop_solver\S+ from profile-plain$/m);
+  const [, profile] = /^backend shop_solver\S+ from (\S+)$/m.exec(config);
+  const rulesOfSolver = config.split(/^(?=\S)/m).find((section) => section.startsWith(`defaults ${profile}`));
+  expect(rulesOfSolver).toContain('acme-challenge');
+  expect(rulesOfSolver).not.toContain('jwt');
   expect(config).toMatch(/^backend shop_api\S+ from profile-[\da-f]{24}$/m);
   expect(config).toContain('jwt_verify');
 });

@@ -2,6 +2,7 @@
 import { fail, text } from 'rendergate';
 import { isReserved } from '../../backend/destinations.js';
 import type { Policy } from '../../backend/model.js';
+import { isAcmeSolver } from '../../common/acme-solver.js';
 import { listOf } from '../../common/fields.js';
 import type { HttpRoute } from '../../common/gateway-api.js';
 import { includesHost } from '../../common/hostnames.js';
@@ -9,7 +10,6 @@ import { type Instance, rejectAccessRule, SAME_IN_NGINX, silenced, warn } from '
 import { isInNetwork } from '../../common/ip-address.js';
 import type { Ingress } from '../../common/kubernetes.js';
 import { requireScript } from '../../common/lua.js';
-import { isChallengePath } from '../../common/url-paths.js';
 import { fieldOfRow } from '../../values/annotation.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import type { AuthService, ExternalAuth } from './model.js';
@@ -117,16 +117,4 @@ function namesItsHosts({ item, renderSubject }: Instance): boolean {
   if (renderSubject.alias !== 'ingresses') return listOf((item as HttpRoute).spec?.hostnames).length > 0;
   const rules = listOf((item as Ingress).spec?.rules);
   return rules.length > 0 && rules.every((rule) => rule?.host);
-}
-
-/** An object that cert-manager creates for an HTTP-01 challenge. The certificate authority cannot sign in. */
-export function isAcmeSolver({ item, renderSubject }: Instance): boolean {
-  const { spec } = item as Ingress;
-  const paths =
-    renderSubject.alias === 'ingresses'
-      ? listOf(spec?.rules).flatMap((rule) => listOf(rule?.http?.paths).map((path) => path?.path))
-      : listOf((item as HttpRoute).spec?.rules).flatMap((rule) =>
-          rule?.matches?.length ? rule.matches.map((match) => match?.path?.value) : ['/'],
-        );
-  return !spec?.defaultBackend && paths.length > 0 && paths.every((path) => isChallengePath(String(path)));
 }

@@ -1,4 +1,5 @@
 // Finds the issuers and the keys of an Ingress or a route while it is planned, and publishes them for its backends.
+import { isAcmeSolver } from '../../common/acme-solver.js';
 import { sha256, toJson } from 'rendergate';
 import { spellingsOf } from '../../backend/trusted-headers.js';
 import { planningOf } from '../../common/cells.js';
@@ -8,7 +9,6 @@ import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites
 import { type Annotation, fieldOfRow } from '../../values/annotation.js';
 import { PREFIX } from '../../values/prefixes.js';
 import type { Settings as BasicAuthSettings } from '../basic-auth/annotations.js';
-import { isAcmeSolver } from '../external-auth/policy.js';
 import type { Unresolved } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import { JWKS_KEY, type PublicKey, readSecretKeys } from './keys.js';
