@@ -2233,6 +2233,8 @@ metadata:
   name: rendergate
   labels:
     app.kubernetes.io/name: rendergate
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: validate.rendergate.dev
     admissionReviewVersions:

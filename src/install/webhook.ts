@@ -66,12 +66,16 @@ export function webhook(_config: RenderConfig, { namespace, fullname, values }: 
   ];
   // Neither rendergate nor the cluster may need a review in order to start.
   const others = watchedExcept([namespace, ...exempt]);
-  const annotations = { 'cert-manager.io/inject-ca-from': `${namespace}/${NAME}` };
+  const annotations = {
+    // AKS would edit each namespaceSelector, and the next server-side apply would fail with conflicts.
+    'admissions.enforcer/disabled': 'true',
+    ...(values.certManager.enabled && { 'cert-manager.io/inject-ca-from': `${namespace}/${NAME}` }),
+  };
   return [
     {
       apiVersion: CONFIGURATION.apiVersion,
       kind: CONFIGURATION.kind,
-      metadata: { ...metadata(fullname), ...(values.certManager.enabled ? { annotations } : {}) },
+      metadata: { ...metadata(fullname), annotations },
       webhooks: [
         entry(WEBHOOK_NAME, 'Fail', others),
         // A server that lacks a valid RenderConfig must be repairable. It checks each one again before using it.

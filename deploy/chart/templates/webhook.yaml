@@ -39,10 +39,12 @@ metadata:
   name: {{ include "rendergate.fullname" . | quote }}
   labels:
     {{- include "rendergate.labels" . | nindent 4 }}
-  {{- if .Values.certManager.enabled }}
   annotations:
+    # AKS would edit each namespaceSelector, and the next server-side apply would fail with conflicts.
+    admissions.enforcer/disabled: "true"
+    {{- if .Values.certManager.enabled }}
     cert-manager.io/inject-ca-from: {{ $namespace }}/rendergate
-  {{- end }}
+    {{- end }}
 webhooks:
   - name: validate.rendergate.dev
     failurePolicy: Fail
