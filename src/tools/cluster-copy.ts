@@ -1,7 +1,7 @@
 import { apiClient, type KubeOptions, readsCluster } from '../app/startup/kube-options.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import { hasStatus } from '../cluster/client/api-error.js';
-import { isAbsence, listObjects, type ListTarget, targetsOf } from '../cluster/client/list-objects.js';
+import { isAbsence, type ListTarget, targetsOf } from '../cluster/client/list-objects.js';
 import { objectPath } from '../cluster/client/object-path.js';
 import { servedVersion } from '../cluster/watch/absence.js';
 import { inNamespace } from '../config/resources/controller-resources.js';
@@ -19,6 +19,7 @@ import { inPool } from '../util/pool.js';
 import { messageOf } from '../util/system-error.js';
 import { UsageError } from '../util/usage-error.js';
 import { standIn } from './diff/assumed-objects.js';
+import { directReader, type ObjectReader } from './live/object-reader.js';
 import { type PartlyReadable, standInsFor } from './unreadable-objects.js';
 
 const CONCURRENT_READS = 16;
@@ -68,6 +69,8 @@ interface CopyScope {
   readonly userNamespace?: string;
   /** Receives what could not be read. With `userNamespace`, templates see stand-ins for those objects. */
   readonly gaps: Set<string>;
+  /** Default: each read is a request. */
+  readonly reader?: ObjectReader;
 }
 
 /** Throws UsageError. */
@@ -94,6 +97,7 @@ class ClusterCopy extends OfflineCluster implements PartlyReadable {
   readonly #unreadable = new Map<string, boolean>();
   /** The texts of the stand-ins, by `refKey`. */
   readonly #assumed = new Map<string, string | undefined>();
+  readonly #reader: ObjectReader;
 
   constructor(
     private readonly client: ApiClient,
@@ -101,6 +105,7 @@ class ClusterCopy extends OfflineCluster implements PartlyReadable {
     private readonly scope: CopyScope,
   ) {
     super();
+    this.#reader = scope.reader ?? directReader(client);
   }
 
   get hasUnreadable(): boolean {
@@ -134,7 +139,7 @@ class ClusterCopy extends OfflineCluster implements PartlyReadable {
   /** Returns false if the resource is absent, or if it is forbidden and the configuration works without it. */
   async #list(target: WatchedResource & ListTarget): Promise<boolean> {
     try {
-      this.apply((await listObjects(this.client, target)).changes);
+      this.apply((await this.#reader.list(target)).changes);
       return true;
     } catch (error) {
       const { userNamespace } = this.scope;
@@ -156,7 +161,7 @@ class ClusterCopy extends OfflineCluster implements PartlyReadable {
   async #listOwn(target: ListTarget, namespace: string): Promise<true> {
     this.#forbidden.add(target.resource);
     if (target.namespace !== undefined) return true;
-    const listed = await listObjects(this.client, { ...target, namespace }).catch(() => undefined);
+    const listed = await this.#reader.list({ ...target, namespace }).catch(() => undefined);
     this.#unreadable.set(target.kind, listed !== undefined);
     this.apply(listed?.changes ?? []);
     return true;
@@ -173,7 +178,7 @@ class ClusterCopy extends OfflineCluster implements PartlyReadable {
   async #get({ alias, namespace, name }: ObjectRef): Promise<string | undefined> {
     const target = this.resources.find((one) => one.alias === alias);
     try {
-      return target && JSON.stringify(await this.client.json({ path: objectPath(target, namespace, name) }));
+      return target && JSON.stringify(await this.#reader.get(objectPath(target, namespace, name)));
     } catch (error) {
       if (hasStatus(error, 404)) return undefined;
       this.scope.gaps.add(`cannot read ${objectLabel(alias, namespace, name)}: ${messageOf(error)}`);

@@ -28,6 +28,8 @@ export interface ListTarget extends Pick<
   | 'fieldSelector'
 > {
   readonly namespace?: string | undefined;
+  /** `listObjects` returns the objects as they were at this resourceVersion. Default: the newest. */
+  readonly atVersion?: string | undefined;
 }
 
 /** One target for each configured namespace, so that no cluster-wide permission is needed. */
@@ -66,11 +68,13 @@ export function acceptOf({ store }: ListTarget, as: string): { readonly accept?:
 /** All objects of a resource, page by page. Throws ApiError. */
 export async function listObjects(client: ApiClient, resource: ListTarget, signal?: AbortSignal): Promise<Listed> {
   const changes: ObjectChange[] = [];
+  const { atVersion } = resource;
+  const start = atVersion === undefined ? {} : { resourceVersion: atVersion, resourceVersionMatch: 'Exact' };
   for (let token = '', version = ''; ;) {
     const page = await client.json<ListPage>({
       path: resourcePath(resource),
       ...acceptOf(resource, 'PartialObjectMetadataList'),
-      query: { limit: PAGE, ...selectorQuery(resource), ...(token === '' ? {} : { continue: token }) },
+      query: { limit: PAGE, ...selectorQuery(resource), ...(token === '' ? start : { continue: token }) },
       ...(signal === undefined ? {} : { signal }),
     });
     for (const item of page.items ?? []) changes.push(changeOf(resource, item));

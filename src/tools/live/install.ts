@@ -1,4 +1,5 @@
 import { gunzipSync } from 'node:zlib';
+import type { ConfigSource } from '../../app/accepted/config-source.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { hasStatus } from '../../cluster/client/api-error.js';
 import { RECORD_FIELD } from '../../cluster/leader/shared-record.js';
@@ -18,14 +19,14 @@ import { UsageError } from '../../util/usage-error.js';
 
 export interface AcceptedConfig {
   readonly config: RenderConfig;
+  readonly source: ConfigSource;
   /** Such as "mounted files". */
   readonly title: string;
 }
 
-interface Registrations {
-  readonly items: readonly {
-    readonly webhooks?: readonly { readonly clientConfig: { readonly service?: { readonly namespace: string } } }[];
-  }[];
+interface Registration {
+  readonly metadata?: { readonly name: string; readonly labels?: Readonly<Record<string, string>> };
+  readonly webhooks?: readonly { readonly clientConfig: { readonly service?: { readonly namespace: string } } }[];
 }
 
 export const NO_INSTALL = 'the cluster has no webhook of rendergate; name its namespace with --install-namespace';
@@ -39,19 +40,27 @@ export class HiddenInstallError extends UsageError {
 
 /** The namespace of the only install, or undefined if there is none. Throws UsageError if it cannot be determined. */
 export async function findInstall(client: ApiClient): Promise<string | undefined> {
-  const path = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
-  let registrations: Registrations;
+  let registrations: readonly Registration[];
   try {
-    registrations = await client.json({ path, query: { labelSelector: `app.kubernetes.io/name=${NAME}` } });
+    registrations = await listRegistrations(client);
   } catch (error) {
     if (hasStatus(error, 403)) throw new HiddenInstallError();
     if (hasStatus(error, 404)) return undefined;
     throw new UsageError(`cannot list validatingwebhookconfigurations at ${client.server}: ${messageOf(error)}`);
   }
-  const webhooks = registrations.items.flatMap((registration) => registration.webhooks ?? []);
-  const namespaces = [...new Set(webhooks.flatMap(({ clientConfig }) => clientConfig.service?.namespace ?? []))];
+  const namespaces = [...new Set(registrations.flatMap(namespacesOf))];
   if (namespaces.length <= 1) return namespaces[0];
   throw severalInstalls(namespaces);
+}
+
+async function listRegistrations(client: ApiClient): Promise<readonly Registration[]> {
+  const path = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
+  const query = { labelSelector: `app.kubernetes.io/name=${NAME}` };
+  return (await client.json<{ readonly items: readonly Registration[] }>({ path, query })).items;
+}
+
+function namespacesOf({ webhooks = [] }: Registration): readonly string[] {
+  return webhooks.flatMap(({ clientConfig }) => clientConfig.service?.namespace ?? []);
 }
 
 export function severalInstalls(namespaces: readonly string[]): UsageError {
@@ -88,13 +97,20 @@ export class Install {
     return stored?.metadata?.annotations?.[PROXY_ANNOTATION] !== 'none';
   }
 
+  /** The `--fullname` of `rendergate manifests`. Undefined for Helm, which takes it from the values alone. */
+  async printedFullname(): Promise<string | undefined> {
+    const registrations = await this.attempt("the install's full name", () => listRegistrations(this.client));
+    const { metadata } = registrations?.find((one) => namespacesOf(one).includes(this.namespace)) ?? {};
+    return metadata?.labels?.['app.kubernetes.io/managed-by'] === 'Helm' ? undefined : metadata?.name;
+  }
+
   acceptedConfig(): Promise<AcceptedConfig | undefined> {
     return this.attempt('the configuration in use', async () => {
       const stored = await this.#record(publishedNamespace(this.namespace), `${PUBLISHED_NAME}-accepted-config`);
       const { CONFIG_SOURCE, parseConfigSource } = await import('../../app/accepted/config-source.js');
       const source = CONFIG_SOURCE.parse(stored);
       const title = { shipped: 'shipped', files: 'mounted files', object: 'RenderConfig object' }[source.kind];
-      return { config: parseConfigSource(source), title };
+      return { config: parseConfigSource(source), source, title };
     });
   }
 

@@ -3,14 +3,13 @@ import { apiClient } from '../../app/startup/kube-options.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { NAME } from '../../install/manifest.js';
-import type { HttpNeed } from '../../render/protocol/need.js';
-import { NO_CONTENT } from '../../store/http-store.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import { copyCluster, withObjects } from '../cluster-copy.js';
 import { loadCommandConfig } from '../command-config.js';
 import { Engine } from '../offline/engine.js';
 import { withEngine } from '../offline/with-engine.js';
 import { findInstall, HiddenInstallError, Install, NO_INSTALL } from './install.js';
+import { readOnlyInputs } from './read-only-inputs.js';
 import { readsInstall, type ViewOptions } from './view-options.js';
 import { type View, viewOfEngine } from './view.js';
 
@@ -65,12 +64,7 @@ export async function withClusterRender<T>(
     userNamespace,
     gaps,
   });
-  const provide = (needs: readonly HttpNeed[]) => {
-    gaps.add('the templates read URLs, which this command does not fetch');
-    return Promise.resolve(needs.map(({ key }) => ({ kind: 'http', key, content: NO_CONTENT }) as const));
-  };
-  const quarantine = { read: () => stored, write: () => undefined };
-  const engine = new Engine({ config, cluster, quarantine, urls: { provide } });
+  const engine = new Engine({ config, cluster, ...readOnlyInputs(stored, gaps) });
   try {
     await engine.acceptUnchecked();
     const lacksEndpoints = cluster.isUnreadable('EndpointSlice', userNamespace) ? 'forbidden' : undefined;

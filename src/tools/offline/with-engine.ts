@@ -5,8 +5,10 @@ import { showProgress } from './progress-bar.js';
 
 export interface CommandEngineOptions extends Pick<
   EngineOptions,
-  'config' | 'cluster' | 'credentials' | 'checker' | 'assumedUrls'
+  'config' | 'cluster' | 'credentials' | 'checker' | 'assumedUrls' | 'urls' | 'quarantine'
 > {
+  /** Accepts the first render without running the checker. */
+  readonly isUnchecked?: boolean;
   /** Log messages to suppress, because the command reports the same facts. */
   readonly muted?: readonly string[];
 }
@@ -19,7 +21,17 @@ const MAX_LOSSES = 3;
 
 /** Starts an engine, with progress and warnings on stderr, and runs `work` after the first reconcile. */
 export async function withEngine<T>(
-  { config, cluster, credentials, checker, assumedUrls, muted = [] }: CommandEngineOptions,
+  {
+    config,
+    cluster,
+    credentials,
+    checker,
+    assumedUrls,
+    urls,
+    quarantine,
+    isUnchecked,
+    muted = [],
+  }: CommandEngineOptions,
   work: (engine: Engine) => T | Promise<T>,
 ): Promise<T> {
   let giveUp: (error: Error) => void;
@@ -30,6 +42,8 @@ export async function withEngine<T>(
     cluster,
     credentials,
     assumedUrls,
+    quarantine,
+    ...(urls && { urls }),
     ...(checker && { checker }),
     log: stderrLog([...PROBLEMS, ...muted]),
     onThreadLost: (reason, instance) => {
@@ -40,7 +54,8 @@ export async function withEngine<T>(
   });
   const progress = showProgress(engine.host);
   try {
-    await Promise.race([engine.start(), lost]).finally(() => progress.stop());
+    const started = isUnchecked === true ? engine.acceptUnchecked() : engine.start();
+    await Promise.race([started, lost]).finally(() => progress.stop());
     return await Promise.race([work(engine), lost]);
   } finally {
     await engine.close();
