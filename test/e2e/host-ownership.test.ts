@@ -1,6 +1,10 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { loadAll } from 'js-yaml';
+import { CHART } from '../../src/install/chart-files.js';
+import { renderConfigDefinition } from '../../src/install/crd.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { spawnRendergate } from '../cli/run-cli.js';
 import { ingress, rule } from '../support/objects.js';
@@ -10,6 +14,7 @@ import { until } from '../support/until.js';
 import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { createShop } from './setup/create-shop.js';
+import { renderConfigOn } from './setup/render-config-object.js';
 import { registerWebhook, webhookOf } from './webhook.js';
 
 const scratch = makeScratch('rg-hosts-');
@@ -98,4 +103,53 @@ it('records the delegate, which does not get the host when the owner is reinstal
   await until(() => paths().includes('shop.example.com/ shop_again') && paths().includes('/blog/ team_blog'));
   plane.mustKubectl(['delete', 'ingress', 'blog', '-n', 'team']);
   await until(() => records() === '');
+});
+
+it('plans a mistyped grant, with the digest for which the server then holds it', async () => {
+  const renderConfig = renderConfigOn(() => plane);
+  const granting = (host: string) => ({ hostOwnership: { mode: 'grants', grants: { [host]: ['shop'] } } });
+  const objectFor = (host: string) =>
+    JSON.stringify({
+      apiVersion: 'rendergate.dev/v1alpha1',
+      kind: 'RenderConfig',
+      metadata: { name: 'main', namespace: 'rendergate' },
+      spec: { extends: 'shipped', extraContext: granting(host) },
+    });
+  const plan = async (flag: string, text: string) => {
+    const file = join(scratch.path, 'planned.json');
+    writeFileSync(file, text);
+    const cluster = ['--kubeconfig', plane.kubeconfig, '--install-namespace', 'rendergate'];
+    const { code, stdout, stderr } = await spawnRendergate(['diff', ...cluster, flag, file, '--output=json']);
+    expect(stderr).toBe('');
+    return { code, ...JSON.parse(stdout) };
+  };
+
+  plane.mustKubectl(['delete', 'validatingwebhookconfigurations', '--all']);
+  await server.stop();
+  plane.mustKubectl(['create', 'namespace', 'rendergate-published']);
+  const chart = execFileSync(
+    requireAssets().helm,
+    ['template', 'rendergate', CHART, '-n', 'rendergate', '--kube-version=1.30.0'],
+    { encoding: 'utf8' },
+  );
+  const items = loadAll(chart).filter((one) => ['Service', 'IngressClass'].includes(one?.kind));
+  renderConfig.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [...items, renderConfigDefinition()] }));
+  plane.mustKubectl(['wait', '--for=condition=Established', 'crd/renderconfigs.rendergate.dev']);
+  renderConfig.apply(objectFor('*.example.com'));
+  const published = ['--leader-elect', '--publish-secret', 'rendergate-published/rendergate-published'];
+  const followed = ['--namespace', 'rendergate', '--render-config', 'main'];
+  server = await startServe({ output, args: ['--kubeconfig', plane.kubeconfig, ...followed, ...published] });
+  await until(() => plane.mustKubectl(['get', 'secrets', '-n', 'rendergate-published']).includes('accepted-config'));
+
+  // Fewer namespaces make the plan list each resource again, at the version of its first list.
+  const values = { watchNamespaces: ['shop'], extraContext: granting('*.example.com') };
+  const narrowed = await plan('--values', JSON.stringify(values));
+  expect(narrowed).toMatchObject({ code: 0, coverage: { unseen: [] }, impact: { total: 0 }, hold: { state: 'none' } });
+
+  const { code, hold } = await plan('--config', objectFor('*.exmaple.com'));
+  expect([code, hold.state]).toEqual([1, 'held']);
+  renderConfig.apply(objectFor('*.exmaple.com'));
+  const { message } = await renderConfig.condition('Programmed', 'False');
+  expect(message).toContain(`accept-loss=${hold.acceptLoss}`);
+  expect(message).toContain(`${hold.losses[0].object}: ${hold.losses[0].cause}`);
 });

@@ -1,10 +1,12 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { readsCluster } from '../../app/startup/kube-options.js';
 import { IMPACT_TYPES } from '../../render/protocol/traffic.js';
-import type { DiffOptions } from '../../tools/diff/diff.js';
+import type { PlanOptions } from '../../tools/diff/plan/options.js';
 import type { FailOn } from '../../tools/diff/report.js';
 import { UsageError } from '../../util/usage-error.js';
+import { objectName } from '../arguments.js';
 import { examples } from '../examples.js';
-import { repeatable, withGateways, withInputs } from '../input-options.js';
+import { repeatable, withGateways, withInputs, withInstall, withKube } from '../input-options.js';
 
 const EXAMPLES = examples(
   ['Show what the current branch changes', 'diff --git origin/main'],
@@ -12,7 +14,12 @@ const EXAMPLES = examples(
   ['Compare a branch with a checkout of its target', 'diff ../target/apps apps --ingress-class haproxy'],
   ['Write a comment for a pull request', 'diff old.yaml new.yaml --resources platform/ --output markdown'],
   ['Fail if a route loses TLS or an access rule', 'diff old/ new/ --fail-on tls-removed,access-removed'],
+  ['Show what new chart values would change in the cluster', 'diff --kube --values values.yaml'],
+  ['Compare two configurations on manifests', 'diff --resources apps/ --old-config old.yaml --config new.yaml'],
 );
+
+const TWO_FORMS =
+  'diff compares either two trees or two configurations; with a cluster, --values or --old-config, leave out the paths, --git, --init and --settings';
 
 const FAIL_ON: readonly FailOn[] = [...IMPACT_TYPES, 'unseen', 'any', 'reload'];
 
@@ -34,10 +41,10 @@ export function addDiffCommand(root: Command): void {
   const resources = new Option('--resources <path>', 'file or directory with objects that both trees share; repeatable')
     .argParser(repeatable)
     .default([], 'none');
-  withGateways(withInputs(root.command('diff'), 'strict', resources))
-    .summary('Show what a change to manifests does to traffic')
+  const command = withGateways(withInputs(root.command('diff'), 'strict', resources))
+    .summary('Show what a change to manifests or to the configuration does to traffic')
     .description(
-      'Compare two trees of manifests without a cluster: the verdict on the new one, the routes that change, and whether HAProxy would reload. Exit codes: 0 allowed, 1 denied or selected by --fail-on, 2 not judged or usage error.',
+      'Compare two trees of manifests without a cluster: the verdict on the new one, the routes that change, and whether HAProxy would reload. Without paths, compare a new configuration with the current one, for the objects of a cluster or of --resources. Exit codes: 0 allowed, 1 denied or selected by --fail-on, 2 not judged or usage error.',
     )
     .argument(
       '[old]',
@@ -60,6 +67,15 @@ export function addDiffCommand(root: Command): void {
       new Option('--init', 'write a first .rendergate-diff.yaml for this repository').conflicts(['git', 'settings']),
     )
     .option('--strict-references', 'do not assume that the Services and Secrets exist which neither tree has')
+    .option('--values <file>', 'Helm values of the new configuration, or - for stdin; repeatable', repeatable)
+    .option(
+      '--old-values <file>',
+      'Helm values of the current configuration, without a cluster; repeatable',
+      repeatable,
+    )
+    .option('--old-config <path>', 'the current RenderConfig, without a cluster (default: the shipped one)')
+    .option('--fullname <name>', 'as for rendergate manifests (default: that of the install)', objectName);
+  withKube(withInstall(command), ['resources', 'oldValues', 'oldConfig', 'strictReferences'])
     .addHelpText('after', EXAMPLES)
     .action(runDiff);
 }
@@ -67,8 +83,17 @@ export function addDiffCommand(root: Command): void {
 async function runDiff(
   first: string | undefined,
   second: string | undefined,
-  options: DiffOptions & { readonly git?: string; readonly init?: boolean },
+  options: PlanOptions & { readonly git?: string; readonly init?: boolean },
+  command: Command,
 ): Promise<void> {
+  const { values, oldValues, oldConfig, fullname, installNamespace } = options;
+  const hasPlanOption =
+    readsCluster(options) || (values ?? oldValues ?? oldConfig ?? fullname ?? installNamespace) !== undefined;
+  const hasTrees = (first ?? options.git ?? options.init ?? options.settings) !== undefined;
+  const hasNewConfig = values !== undefined || command.getOptionValueSource('config') === 'cli';
+  if (hasPlanOption && hasTrees) throw new UsageError(TWO_FORMS);
+  if (hasPlanOption && !hasNewConfig) throw new UsageError('name the new configuration with --values or --config');
+  if (hasNewConfig && !hasTrees) return (await import('../../tools/diff/plan/plan.js')).plan(options);
   if (options.init === true) {
     if (first !== undefined) throw new UsageError('--init takes no path; run it in the repository');
     return (await import('../../tools/diff/init.js')).initSettings();

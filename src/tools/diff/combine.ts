@@ -1,7 +1,6 @@
-import type { ImpactType } from '../../render/protocol/traffic.js';
 import type { FileAccount } from './file-coverage.js';
 import { digestOfFindings } from './findings.js';
-import { type DiffReport, type EnvironmentReport, type FullReport, verdictOf } from './report.js';
+import { type DiffReport, type EnvironmentReport, type FullReport, impactReportOf, verdictOf } from './report.js';
 
 export interface Compared {
   readonly report: EnvironmentReport;
@@ -26,8 +25,8 @@ export function combine(compared: readonly Compared[], { unaffected, files, acce
     });
   };
   const impacts = all(({ impact }) => impact.impacts);
-  const counts: Partial<Record<ImpactType, number>> = {};
-  for (const type of impacts.flatMap(({ types }) => types)) counts[type] = (counts[type] ?? 0) + 1;
+  const isDeclared = reports.every(({ impact }) => impact.isDeclared);
+  const hold = reports.find((report) => report.hold !== undefined)?.hold;
   const [changes, errors, failedOn] = [all((one) => one.changes), all((one) => one.errors), all((one) => one.failedOn)];
   const rank = ({ reload }: DiffReport): number => ['none', 'runtime', 'reload'].indexOf(reload.action);
   const digest = digestOfFindings(
@@ -46,8 +45,9 @@ export function combine(compared: readonly Compared[], { unaffected, files, acce
     },
     changes,
     deleted: all(({ deleted }) => deleted),
-    impact: { impacts, total: impacts.length, counts, isDeclared: reports.every(({ impact }) => impact.isDeclared) },
+    impact: impactReportOf(impacts, isDeclared),
     reload: reports.reduce((worst, one) => (rank(one) > rank(worst) ? one : worst)).reload,
+    ...(hold && { hold }),
     failedOn: isAccepted ? [] : failedOn,
     ...(failedOn.length > 0 && { findings: { types: failedOn, digest, isAccepted } }),
     environments: reports.filter(({ name }) => !unaffected.includes(name)),

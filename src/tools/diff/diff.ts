@@ -11,7 +11,6 @@ import { examples, Summary } from '../../input/summary.js';
 import type { Unevaluated } from '../../input/unevaluated.js';
 import { withoutSupporting } from '../../manifests/gateway-kinds.js';
 import { refOf } from '../../render/protocol/objects.js';
-import type { ImpactType } from '../../render/protocol/traffic.js';
 import { loadCommandConfig } from '../command-config.js';
 import { withEngine } from '../offline/with-engine.js';
 import { guardStderr } from '../review/github.js';
@@ -32,10 +31,19 @@ import { withMoves, withPossibleMoves } from './moves.js';
 import { objectCoverage } from './object-coverage.js';
 import { compareForOtherController } from './other-controller.js';
 import { compareForRendergate } from './own-controller.js';
-import { type ChangeResult, type Comparison, type DiffReport, type FailOn, failuresOf, verdictOf } from './report.js';
+import {
+  blindGateErrors,
+  type ChangeResult,
+  type Comparison,
+  type DiffReport,
+  type FailOn,
+  failuresOf,
+  type FullReport,
+  impactReportOf,
+  verdictOf,
+} from './report.js';
 import { type Settings, settingsOf } from './settings.js';
 import { parseStored } from './stored.js';
-import { servesRoutes } from './traffic-kinds.js';
 import { readTree, type Tree } from './tree.js';
 
 export interface DiffOptions extends InputOptions {
@@ -93,9 +101,13 @@ export async function diff(oldPath: string, newPath: string, given: DiffOptions)
   // The options and --resources are checked even if nothing changes.
   for (const environment of affected.length > 0 ? affected : found.environments.slice(0, 1))
     compared.push(await compare(environment, config, run, summaries));
-  const report = combine(compared, { unaffected, files, accept: given.accept ?? [] });
-  process.stdout.write(formatReport(report, given.output));
+  printReport(combine(compared, { unaffected, files, accept: given.accept ?? [] }), given.output);
   for (const summary of summaries) summary.print();
+}
+
+/** Also sets the exit code. */
+export function printReport(report: FullReport, format: DiffFormat): void {
+  process.stdout.write(formatReport(report, format));
   process.exitCode = Math.max(exitCodeOf(report), report.failedOn.length > 0 ? 1 : 0);
 }
 
@@ -135,9 +147,7 @@ async function compare(
   if (resources.summary.has('unreadable')) errors.push('--resources has unreadable manifests');
   if (isOwn && changes.reviewed.some(({ object }) => isIngress(object)))
     errors.push(...[classes.problem([...resources.objects, ...objects]) ?? []].flat());
-  // Such a gate would pass every outage.
-  if (!comparison.isDeclared && servesRoutes(config) && options.failOn.some((type) => type !== 'reload'))
-    errors.push('--fail-on needs a configuration that declares its traffic; declare it, or leave out --fail-on');
+  if (!comparison.isDeclared) errors.push(...blindGateErrors(config, options.failOn));
   const report = reportOf(old, next, { ...comparison, errors }, isOwn, options);
 
   for (const result of comparison.results.values()) countResult(result, summary);
@@ -183,10 +193,7 @@ function reportOf(old: Tree, next: Tree, comparison: Comparison, isOwn: boolean,
 
   const ofInput = withIgnored(compareUnevaluated(old.unevaluated, next.unevaluated), options.ignore);
   const found = withAttachments(withMoves(comparison.impacts), old, next, comparison.stillServed).map(withWiderLists);
-  const impacts = withPossibleMoves(found, deleted, ofInput.unseen);
-  const counts: Partial<Record<ImpactType, number>> = {};
-  for (const type of impacts.flatMap(({ types }) => types)) counts[type] = (counts[type] ?? 0) + 1;
-  const impact = { impacts, total: impacts.length, counts, isDeclared };
+  const impact = impactReportOf(withPossibleMoves(found, deleted, ofInput.unseen), isDeclared);
   const ofObjects = objectCoverage(old, next, comparison, changes, isOwn);
   const coverage = {
     unseen: [...ofObjects.unseen, ...ofInput.unseen],
@@ -200,7 +207,7 @@ function reportOf(old: Tree, next: Tree, comparison: Comparison, isOwn: boolean,
     notes.push('a RenderConfig changes, but both trees were rendered with --config, so its impact is not shown');
   if (comparison.assumed.length > 0) notes.push(`assumed to exist: ${examples(comparison.assumed, 3)}`);
   notes.push(...ofInput.notes);
-  if ((counts.added ?? counts.removed) && ofInput.unseen.some(({ operation }) => operation !== 'UPDATE'))
+  if ((impact.counts.added ?? impact.counts.removed) && ofInput.unseen.some(({ operation }) => operation !== 'UPDATE'))
     notes.push('an input that only one tree could evaluate has its routes listed as added or removed');
 
   const failedOn = failuresOf(options.failOn, { impact, coverage, reload });

@@ -10,8 +10,14 @@ import type { Tree } from './tree.js';
 /** Too long to find two changes with one digest, and short enough for a label. */
 const DIGEST_LENGTH = 32;
 
+type Contents = Pick<Tree, 'unevaluated' | 'all'>;
+
 /** One text for each finding. They can hold secret values, so only their digest may be shown. */
-export function findingsOf({ failedOn, impact, coverage, reload }: DiffReport, old: Tree, next: Tree): string[] {
+export function findingsOf(
+  { failedOn, impact, coverage, reload }: DiffReport,
+  old: Contents,
+  next: Contents,
+): string[] {
   const fails = (type: FailOn, isFlagged = true): boolean => isFlagged && failedOn.includes(type);
   const impacts = impact.impacts
     .filter(({ types }) => types.some((type) => fails(type)))
@@ -31,7 +37,7 @@ export function findingsOf({ failedOn, impact, coverage, reload }: DiffReport, o
   return [...impacts, ...unseen, ...(fails('reload') ? [reload.reason] : [])].map((one) => JSON.stringify(one));
 }
 
-function contentsOf(subject: string, { unevaluated, all }: Tree): readonly unknown[] {
+function contentsOf(subject: string, { unevaluated, all }: Contents): readonly unknown[] {
   const objects = [...all.values()].filter((object) => titleOf(object) === subject);
   return [
     unevaluated.filter((one) => one.subject === subject).map(({ content }) => content),

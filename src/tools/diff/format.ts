@@ -5,7 +5,7 @@ import { impactLines, impactSummary } from '../offline/impact.js';
 import { withoutCommands } from '../review/github.js';
 import type { Coverage, CoverageEntry } from './coverage.js';
 import type { FileAccount } from './file-coverage.js';
-import type { ChangeResult, DiffReport, FullReport } from './report.js';
+import type { ChangeResult, DiffReport, FullReport, Hold } from './report.js';
 
 export type DiffFormat = 'text' | 'json' | 'markdown';
 
@@ -16,6 +16,12 @@ const MAX_LINE_LENGTH = 1000;
 const MAX_MARKDOWN_BYTES = 60_000;
 const OPERATIONS = { CREATE: 'new', UPDATE: 'changed', DELETE: 'deleted' } as const;
 const VERDICTS = { allowed: 'allowed', denied: 'denied', unjudged: 'not judged' } as const;
+const HOLDS = {
+  none: 'no. The servers would not hold this configuration.',
+  held: 'yes. The servers would keep the old configuration, because objects would lose routes.',
+  accepted: 'no. Objects would lose routes, and that loss is accepted.',
+  unknown: 'unknown, because not everything was compared.',
+} as const;
 
 /** Only `lines` may contain text from manifests. */
 interface Section {
@@ -55,8 +61,8 @@ function formatMarkdown(report: FullReport, maxLines = 2 * MAX_IMPACT_LINES): st
 }
 
 function sectionsOf(report: FullReport, maxLines: number): readonly Section[] {
-  const { controller, verdict, changes, coverage, reload, findings, environments, unaffected } = report;
-  const isPartial = changes.some((change) => change.verdict !== 'allowed');
+  const { controller, verdict, changes, coverage, reload, hold, findings, environments, unaffected } = report;
+  const isPartial = hold === undefined && changes.some((change) => change.verdict !== 'allowed');
   const total = environments.length + unaffected.length;
   const linesOf = (lines: (one: DiffReport) => readonly string[]): readonly string[] =>
     total > 1 && environments.length > 0 ? byEnvironment(report, lines) : lines(report);
@@ -67,7 +73,7 @@ function sectionsOf(report: FullReport, maxLines: number): readonly Section[] {
   const sections: Section[] = [
     {
       title: 'Verdict',
-      summary: `${VERDICTS[verdict]} (${countChanges(changes)}).`,
+      summary: `${VERDICTS[verdict]} (${countChanges(report)}).`,
       lines: firstLines(
         linesOf((one) => [...one.errors.map((error) => `error: ${error}`), ...changeLines(one.changes)]),
         maxLines,
@@ -100,6 +106,8 @@ function sectionsOf(report: FullReport, maxLines: number): readonly Section[] {
   if (total > 1) sections.unshift({ title: 'Environments', summary, lines: firstLines(names, maxLines) });
   if (reload.action === 'reload') sections.push({ title: 'Reload', summary: 'yes.', lines: [reload.reason] });
   else if (controller !== 'other') sections.push({ title: 'Reload', summary: `no. ${reload.reason}`, lines: [] });
+  if (hold !== undefined)
+    sections.push({ title: 'Hold', summary: HOLDS[hold.state], lines: holdLines(hold, maxLines) });
   if (findings !== undefined) {
     const { types, digest, isAccepted } = findings;
     const hint = `To accept these findings, add the label accept-traffic:${digest}, or pass its digest to --accept.`;
@@ -148,7 +156,13 @@ function irrelevantLines(files: readonly FileAccount[]): readonly string[] {
   });
 }
 
-function countChanges(changes: readonly ChangeResult[]): string {
+function holdLines({ losses, advice }: Hold, maxLines: number): readonly string[] {
+  const lines = losses.map(({ object, cause }) => `${object}: ${cause}`);
+  return [...firstLines(lines, maxLines), ...(advice === undefined ? [] : [advice])];
+}
+
+function countChanges({ changes, hold }: DiffReport): string {
+  if (hold !== undefined) return changes.length === 0 ? 'the configuration is unchanged' : 'the configuration changes';
   const counts = Object.entries(OPERATIONS).flatMap(([operation, word]) => {
     const { length } = changes.filter((change) => change.operation === operation);
     return length === 0 ? [] : `${length} ${word}`;

@@ -1,11 +1,13 @@
+import type { RenderConfig } from '../../config/render-config.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
-import { IMPACT_TYPES, type ImpactReport, type ImpactType } from '../../render/protocol/traffic.js';
+import { type Impact, IMPACT_TYPES, type ImpactReport, type ImpactType } from '../../render/protocol/traffic.js';
 import type { Reload } from '../offline/reload.js';
 import type { ReviewJson } from '../review/output.js';
 import type { Results } from './apply-changes.js';
 import type { TreeChange } from './changes.js';
 import type { Coverage } from './coverage.js';
 import type { FileAccount } from './file-coverage.js';
+import { servesRoutes } from './traffic-kinds.js';
 
 export type FailOn = ImpactType | 'unseen' | 'any' | 'reload';
 
@@ -14,6 +16,17 @@ export interface ChangeResult extends Pick<
   'object' | 'verdict' | 'code' | 'message' | 'warnings' | 'skipped'
 > {
   readonly operation: TreeChange['operation'];
+}
+
+/** Whether the servers would hold a new configuration, because objects would lose routes. */
+export interface Hold {
+  /** `accepted`: objects would lose routes, and `acceptLoss` is already set. `unknown`: the report says why. */
+  readonly state: 'none' | 'held' | 'accepted' | 'unknown';
+  readonly losses: readonly { readonly object: string; readonly cause: string }[];
+  /** The digest of the configuration, not of the findings. Null if it cannot be known. */
+  readonly acceptLoss: string | null;
+  /** How to accept the losses. Set if the state is `held`. */
+  readonly advice?: string;
 }
 
 /** What a change does to one environment, or to all. */
@@ -32,6 +45,8 @@ export interface DiffReport {
   /** These two are the result of the allowed changes. */
   readonly impact: ImpactReport;
   readonly reload: Reload;
+  /** Set if configurations are compared. Then `impact` and `reload` also apply to one that is held. */
+  readonly hold?: Hold;
   /** What `--fail-on` selected and the change has. */
   readonly failedOn: readonly FailOn[];
 }
@@ -68,6 +83,18 @@ export function verdictOf(changes: readonly ChangeResult[], errors: readonly str
   const has = (verdict: string): boolean => changes.some((change) => change.verdict === verdict);
   if (errors.length > 0 || has('unjudged')) return 'unjudged';
   return has('denied') ? 'denied' : 'allowed';
+}
+
+export function impactReportOf(impacts: readonly Impact[], isDeclared: boolean): ImpactReport {
+  const counts: Partial<Record<ImpactType, number>> = {};
+  for (const type of impacts.flatMap(({ types }) => types)) counts[type] = (counts[type] ?? 0) + 1;
+  return { impacts, total: impacts.length, counts, isDeclared };
+}
+
+/** For a configuration that does not declare its traffic. Such a gate would pass every outage. */
+export function blindGateErrors(config: RenderConfig, failOn: readonly FailOn[]): readonly string[] {
+  if (!servesRoutes(config) || failOn.every((type) => type === 'reload')) return [];
+  return ['--fail-on needs a configuration that declares its traffic; declare it, or leave out --fail-on'];
 }
 
 export function failuresOf(

@@ -1,0 +1,59 @@
+// Renders the objects with each configuration in turn, and compares the results as the servers and `diff` do.
+import { withSuspectSettings } from '../../../config/settings/suspect-settings.js';
+import type { RouteLosses } from '../../../render/protocol/traffic.js';
+import { UsageError } from '../../../util/usage-error.js';
+import { readOnlyInputs, URLS_NOT_FETCHED } from '../../live/read-only-inputs.js';
+import type { Engine } from '../../offline/engine.js';
+import { withEngine } from '../../offline/with-engine.js';
+import { assumeKeys } from '../assumed-objects.js';
+import { changeSince, type ServedChange, stateOf } from '../served-state.js';
+import type { PlanInputs } from './inputs.js';
+
+export type Rendered = (
+  { readonly kind: 'refused'; readonly message: string } | (ServedChange & RouteLosses & { readonly kind: 'compared' })
+) & {
+  /** The titles of the stand-ins. */
+  readonly assumed: readonly string[];
+  readonly notChecked: readonly string[];
+};
+
+const NO_LOSSES: RouteLosses = { losses: [], isComplete: true };
+
+/** Throws UsageError if there is no verdict. */
+export async function renderBoth(inputs: PlanInputs, isUnchanged: boolean): Promise<Rendered> {
+  const { old, next, live, gaps } = inputs;
+  // The cluster's HAProxy has accepted the stored configuration, and its check.command is not the user's.
+  const isLive = live !== undefined;
+  const before = await withRender(old, inputs, isLive, async (engine) => {
+    if (!engine.host.rooted)
+      throw new UsageError(`not judged: the manifests fail even with the old configuration: ${engine.problem}`);
+    return { state: await stateOf(engine), traffic: await engine.host.request('servedTraffic', null) };
+  });
+
+  return withRender(next, inputs, isLive && isUnchanged, async (engine, assumed) => {
+    const { host, notChecked, problem = 'its first render failed' } = engine;
+    if (!host.rooted) {
+      if (engine.result === 'unchecked') throw new UsageError(`not judged: ${problem}`);
+      if (gaps.has(URLS_NOT_FETCHED)) throw new UsageError(`not judged: ${URLS_NOT_FETCHED}, and then: ${problem}`);
+      return { kind: 'refused', message: withSuspectSettings(problem, next.config, old.config), assumed, notChecked };
+    }
+    const { state, traffic } = before;
+    await host.request('markTraffic', traffic);
+    const change = await changeSince(state, engine);
+    const losses = traffic === null ? null : await host.request('routeLosses', traffic);
+    const declared = losses === null ? { impacts: [], isDeclared: false, ...NO_LOSSES } : losses;
+    return { kind: 'compared', ...change, ...declared, assumed, notChecked };
+  });
+}
+
+/** Neither render fetches a URL, so that both have the same input. */
+async function withRender<T>(
+  { config, cluster }: PlanInputs['old'],
+  { live, gaps }: PlanInputs,
+  isUnchecked: boolean,
+  work: (engine: Engine, assumed: readonly string[]) => Promise<T>,
+): Promise<T> {
+  const { titles, ...withKeys } = await assumeKeys(config);
+  const options = { ...withKeys, ...readOnlyInputs(live?.quarantine, gaps), cluster, isUnchecked };
+  return withEngine(options, (engine) => work(engine, titles));
+}
