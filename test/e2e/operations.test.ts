@@ -351,6 +351,10 @@ scenario('operating an install', (step) => {
 
     await upgradeForProduction(cluster, grant('shop'));
     const [, digest] = /set the chart value acceptLoss to ([\w-]+)/.exec(await heldMessage(cluster));
+    const values = join(cluster.directory, 'revoked.yaml');
+    writeFileSync(values, await cluster.helm(['get', 'values', 'rendergate', ...OWN, '-o', 'yaml']));
+    const { output: plan } = await rendergate(cluster, 'diff', '--kube', '--values', values);
+    expect(plan).toMatch(new RegExp(`- chart-example.local/login[^]*Hold: yes[^]*acceptLoss to ${digest}`));
     await upgradeForProduction(cluster, grant('shop'), `acceptLoss=${digest}`);
 
     expect(await rendergate(cluster, 'wait', '--timeout=60')).toMatchObject({ code: 0 });

@@ -11,6 +11,14 @@ describe('the installed registration', () => {
     namespaceSelector: { matchExpressions: { operator: string; values: string[] }[] };
   })[];
 
+  it('opts out of the edits of AKS, and leaves out kube-system by itself', () => {
+    expect(webhook(shipped, options)[0].metadata.annotations).toEqual({ 'admissions.enforcer/disabled': 'true' });
+    for (const { namespaceSelector } of entries) {
+      const [{ operator, values }] = namespaceSelector.matchExpressions;
+      expect(values.includes('kube-system')).toBe(operator === 'NotIn');
+    }
+  });
+
   it('has rules only for its own namespace', () => {
     const summary = entries.map(({ name, failurePolicy, rules, namespaceSelector }) => [
       name,
