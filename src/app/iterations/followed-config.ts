@@ -5,9 +5,11 @@ import type { RenderConfig } from '../../config/render-config.js';
 import type { HealthCheck, HealthResult } from '../../server/contract.js';
 import type { AcceptedConfig } from '../accepted/accepted-config.js';
 import type { ServerFacts } from '../pod-facts.js';
+import { type Candidate, FALLBACK, type Outcome } from './candidate.js';
 import type { ConfigRevision } from './config-revision.js';
 import type { Iteration } from './iteration.js';
-import { type Candidate, FALLBACK, type Hold, IterationSwap, type Outcome } from './iteration-swap.js';
+import { IterationSwap } from './iteration-swap.js';
+import type { Hold } from './loss-guard.js';
 import type { Cause } from './trial.js';
 
 export interface FollowOptions {

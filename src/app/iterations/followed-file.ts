@@ -8,7 +8,7 @@ import { watchedPaths } from '../../install/config-files.js';
 import { type FileWatch, rereadFiles } from '../../server/watched-files.js';
 import { FollowedConfig, type FollowOptions } from './followed-config.js';
 import type { Iteration } from './iteration.js';
-import type { Candidate, Outcome } from './iteration-swap.js';
+import type { Candidate, Outcome } from './candidate.js';
 import { acceptedDigestIn } from '../accepted/config-digest.js';
 import { loadWithSource, type SourcedConfig } from '../accepted/config-source.js';
 

@@ -11,7 +11,7 @@ import { objectMistakes } from '../../config/mistakes/object-mistakes.js';
 import { ConfigError } from '../../config/render-config.js';
 import type { ConfigRevision } from './config-revision.js';
 import { annotateStep, firstLine, FollowedConfig, type FollowOptions, type Problem } from './followed-config.js';
-import type { Candidate, Outcome } from './iteration-swap.js';
+import type { Candidate, Outcome } from './candidate.js';
 import { acceptedDigestOf } from '../accepted/config-digest.js';
 import { objectSource } from '../accepted/config-source.js';
 import { parseCheckedObject } from '../load.js';

@@ -3,40 +3,12 @@ import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { withSuspectSettings } from '../../config/settings/suspect-settings.js';
-import { messageOf } from '../../util/system-error.js';
-import { configDigest } from '../accepted/config-digest.js';
 import type { ConfigSource, SourcedConfig } from '../accepted/config-source.js';
+import { type Candidate, FALLBACK, type Outcome } from './candidate.js';
 import type { Iteration } from './iteration.js';
-import { type Loss, lossOf } from './losses.js';
-import { type Cause, type Blocker, tryForComparison, tryIteration } from './trial.js';
+import { LossGuard, type Refusal } from './loss-guard.js';
+import { type Cause, type Blocker, tryIteration } from './trial.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
-
-/** The generation of the last accepted configuration, which an earlier process has stored. */
-export const FALLBACK = 0;
-
-export interface Candidate extends SourcedConfig {
-  readonly generation: number;
-  /** It was refused before, perhaps by an earlier process. Its trial may then quarantine no object. */
-  readonly wasRefused: boolean;
-}
-
-/** Why a candidate is held, which would be used otherwise. */
-export interface Hold extends Pick<Loss, 'objects'> {
-  /** Accepts the loss. */
-  readonly digest: string;
-}
-
-export type Outcome =
-  | { readonly kind: 'in-use' }
-  /** `failing`: the trial continues. */
-  | {
-      readonly kind: 'pending' | 'failing' | 'refused';
-      readonly message: string;
-      readonly cause?: Cause;
-      readonly hold?: Hold | undefined;
-    };
-
-type Refusal = Pick<Loss, 'message'> & Partial<Loss>;
 
 export interface SwapOptions {
   /** The iteration of the first candidate, if it is already open. */
@@ -53,9 +25,6 @@ export interface SwapOptions {
 
 /** A refused candidate is retried because the objects may have changed. Each retry costs a cold render. */
 const RETRY = { firstMs: 10_000, maxMs: 600_000 };
-
-const INCOMPLETE = 'it declares no traffic, or it changes too many routes or costly regular expressions';
-const NO_BASELINE = 'the last accepted configuration could not be rendered';
 
 /**
  * The causes that abort each kind of attempt at startup, so that the other configuration can be tried. `stalled` is
@@ -87,8 +56,7 @@ export class IterationSwap {
   #inUse: Candidate | undefined;
   #wanted: Candidate | undefined;
   #refused: Candidate | undefined;
-  /** The digests of the configurations whose losses the operator accepts. */
-  #acceptedDigests: readonly (string | undefined)[] = [];
+  readonly #guard: LossGuard;
   #mayFallBack = false;
   #fallbackReadAt = 0;
   #hasFallbackFailed = false;
@@ -108,6 +76,7 @@ export class IterationSwap {
 
   constructor(private readonly options: SwapOptions) {
     this.#current = options.first;
+    this.#guard = new LossGuard(options.onUncompared);
     this.#running = this.#run();
   }
 
@@ -145,17 +114,12 @@ export class IterationSwap {
   /** Replaces the digests of the configurations that may lose routes. A held one is tried again at once. */
   acceptLosses(...digests: readonly (string | undefined)[]): void {
     const refused = this.#refused === this.#inUse ? undefined : this.#refused;
-    const wasHeld = refused !== undefined && refused === this.#wanted && !this.#acceptsLosses(refused);
-    this.#acceptedDigests = digests;
-    if (!wasHeld || !this.#acceptsLosses(refused)) return;
+    const wasHeld = refused !== undefined && refused === this.#wanted && !this.#guard.accepts(refused);
+    this.#guard.accept(digests);
+    if (!wasHeld || !this.#guard.accepts(refused)) return;
     this.#refused = undefined;
     this.options.onOutcome(refused, { kind: 'pending', message: pending(this.#current) });
     this.#changed.notify();
-  }
-
-  #acceptsLosses({ source }: Candidate): boolean {
-    const digests = this.#acceptedDigests.filter(Boolean);
-    return source !== undefined && digests.length > 0 && digests.includes(configDigest(source));
   }
 
   /** Drops the newest candidate. */
@@ -279,9 +243,11 @@ export class IterationSwap {
     fallback: Candidate | undefined,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const needsBaseline = fallback !== undefined && !this.#acceptsLosses(candidate);
-    const baseline = needsBaseline ? await this.#baseline(fallback, signal) : undefined;
-    const refusal = await this.#compare(next, candidate, old ?? baseline, signal);
+    const needsBaseline = fallback !== undefined && !this.#guard.accepts(candidate);
+    const baseline = needsBaseline ? await this.#guard.baseline(await this.#open(fallback), signal) : undefined;
+    const previous = old ?? baseline;
+    const isCompared = previous !== undefined || candidate.wasRefused;
+    const refusal = isCompared ? await this.#guard.refusal(candidate, next, previous, signal) : undefined;
     this.#mustFinish = false;
     if (signal.aborted) {
       await Promise.all([this.#discard(next), baseline?.close()]);
@@ -296,31 +262,6 @@ export class IterationSwap {
     this.#refuse(candidate, refusal);
     await this.#discard(next);
     return false;
-  }
-
-  async #baseline(fallback: Candidate, signal: AbortSignal): Promise<Iteration | undefined> {
-    const iteration = await this.#open(fallback);
-    if (iteration !== undefined && (await tryForComparison(iteration, signal))) return iteration;
-    await iteration?.close();
-    if (!signal.aborted) this.options.onUncompared?.(NO_BASELINE);
-    return undefined;
-  }
-
-  /** Never rejects. */
-  async #compare(
-    next: Iteration,
-    candidate: Candidate,
-    previous: Iteration | undefined,
-    signal: AbortSignal,
-  ): Promise<Refusal | undefined> {
-    if ((previous === undefined && !candidate.wasRefused) || this.#acceptsLosses(candidate)) return undefined;
-    try {
-      const loss = await lossOf(next, previous, signal, () => this.options.onUncompared?.(INCOMPLETE));
-      // The operator may have accepted it meanwhile.
-      return this.#acceptsLosses(candidate) ? undefined : loss;
-    } catch (error) {
-      return { message: `its routes could not be compared: ${messageOf(error)}` };
-    }
   }
 
   async #discard(iteration: Iteration): Promise<void> {
@@ -363,9 +304,7 @@ export class IterationSwap {
       void this.#fallbackFor(candidate).then((found) => found && this.#inUse === undefined && trial.abort());
   }
 
-  #refuse(candidate: Candidate, { message: problem, objects }: Refusal): void {
-    const { source } = candidate;
-    const hold = objects === undefined || source === undefined ? undefined : { objects, digest: configDigest(source) };
+  #refuse(candidate: Candidate, { message: problem, hold }: Refusal): void {
     const message = withSuspectSettings(problem, candidate.config, this.#inUse?.config);
     if (candidate.generation !== FALLBACK) this.#refused = candidate;
     this.#mustFinish = false;
