@@ -45,6 +45,7 @@ it('lets only the listed modules know the shipped templates', () => {
   const importers = FILES.filter((file) => importsOf(file).includes('config/shipped-contract.ts'));
   expect(importers.sort()).toEqual([
     'check/check-guard.ts',
+    'config/checks/unused-snippets.ts',
     'config/extends/base-config.ts',
     'config/extends/frozen-settings.ts',
     'config/extends/inherited-spec.ts',

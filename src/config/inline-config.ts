@@ -19,6 +19,7 @@ export function inlineDocument(path: string, config: RenderConfig): string {
   const document = parseDocument(readOrThrow(configFileOf(path)), { uniqueKeys: false });
   // A file that extends may leave out its name; an object cannot.
   if (!document.get('metadata')) document.set('metadata', { name: config.name });
+  else if (!document.getIn(['metadata', 'name'])) document.setIn(['metadata', 'name'], config.name);
   for (const [directory] of moduleDirectories(document.toJS())) {
     document.deleteIn(['spec', 'modules', directory]);
     for (const { name, source } of config.modules ?? []) {

@@ -103,7 +103,7 @@ export class Installation {
     // The load of the machine must not decide a verdict.
     const admission = { renderTimeout: '20s', budget: '25s' };
     const spec = { extends: 'shipped', admission, extraContext, ...more };
-    const metadata = { name: 'haproxy', annotations };
+    const metadata = annotations === undefined ? { name: 'haproxy' } : { annotations };
     const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata, spec };
     writeFileSync(`${this.#config}.new`, JSON.stringify(config));
     renameSync(`${this.#config}.new`, this.#config);

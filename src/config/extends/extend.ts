@@ -26,7 +26,8 @@ export function extendDocument(base: unknown, document: unknown, diagnostics: Di
     checkRemovals(inherited, override, section, diagnostics);
     return merge(inherited, override, mergeEntry);
   });
-  const metadata = ownValue(document, 'metadata') ?? ownValue(base, 'metadata');
+  // A document without a name can still have annotations.
+  const metadata = merge(ownValue(base, 'metadata'), ownValue(document, 'metadata') ?? {});
   return { ...Object.fromEntries(entriesOf(document)), metadata, spec };
 }
 
