@@ -63,7 +63,7 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
   const fallback =
     defaultBackend === null ? null : addBackend(instance, backends, defaultBackend, 'spec.defaultBackend');
   if (defaultBackend !== null && fallback === null) declareIgnored(instance, 'spec.defaultBackend');
-  const given = {
+  const given: IngressRules = {
     backends: settings.nginx ? backends.map((backend) => ({ ...backend, nginx: true })) : backends,
     fallback,
     hosts: [...hosts].map(([host, routes]) => ({ host, routes })),
