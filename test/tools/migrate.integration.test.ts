@@ -234,6 +234,40 @@ describe('an outage that ingress-nginx would not have', () => {
   });
 });
 
+it('says which ssl-passthrough becomes active, and how to keep terminating TLS', async () => {
+  const controller = (name: string, ...flags: string[]) => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { namespace: 'edge', name },
+    spec: { template: { spec: { containers: [{ args: ['/nginx-ingress-controller', ...flags] }] } } },
+  });
+  const file = join(makeScratch().path, 'controllers.yaml');
+  const enabled = controller('internal', '--ingress-class=internal', '--enable-ssl-passthrough');
+  writeFileSync(file, documents([controller('public'), enabled]));
+  const on = { 'ssl-passthrough': 'true' };
+  const objects = [
+    annotated('active', { [`${NGINX}ssl-passthrough`]: 'true' }, 'internal'),
+    nginx('dormant', on),
+    nginx('https', { ...on, 'backend-protocol': 'HTTPS' }),
+    nginx('no-root', on, { rules: [rule('no-root.example.com', ['Prefix', '/api', 'web'])] }),
+    nginx('off', { 'ssl-passthrough': 'false' }),
+  ];
+
+  const { ingresses } = await migrate(objects, '--configmap', file);
+
+  const differences = ingresses.map(({ name, findings }) => [
+    name,
+    ...findings.filter(({ type }) => type === 'difference').map(({ cause, message }) => `${cause}: ${message}`),
+  ]);
+  expect(differences).toEqual([
+    ['active'],
+    ['dormant', expect.stringMatching(/ssl-passthrough: becomes active.*with backend-protocol: HTTPS$/)],
+    ['https', expect.stringMatching(/without --enable-ssl-passthrough; to keep that, remove the annotation$/)],
+    ['no-root', expect.stringMatching(/^PassthroughIgnored: /)],
+    ['off'],
+  ]);
+});
+
 it('prints the buffer size that Ingresses need, up to a limit', async () => {
   const sized = (size: string) => nginx(`size-${size}`, { 'proxy-buffer-size': size });
   const { ingresses, controllers } = await migrate(['128k', '16k', '8m'].map(sized));

@@ -26,9 +26,7 @@ const ANNOTATIONS = {
       names: ['ssl-passthrough'],
       difference:
         'Source ranges apply to the connections too. Other access rules on the same host are denied instead of bypassed.',
-      isNoticeable: (value, ingress) =>
-        isNginxTrue(value) &&
-        (hasSourceRanges(ingress) || ingress.extraContext.migratedClass?.ignoresPassthrough === true),
+      isNoticeable: (value, ingress) => isNginxTrue(value) && hasSourceRanges(ingress),
     },
   },
 } satisfies Record<string, Annotation>;

@@ -14,6 +14,9 @@ import { endpointOptionsOf } from '../../features/endpoints/feature.js';
 import { externalAuthOf } from '../../features/external-auth/policy.js';
 import { declarePassthroughHost, type PassthroughBackend } from '../../policy/connection-backends.js';
 import { restrictionsOf } from '../../policy/restrictions.js';
+import { isNginxTrue } from '../../values/basic.js';
+import { migratedIngress } from '../../values/migration.js';
+import { NGINX_PREFIX } from '../../values/prefixes.js';
 import { defaultServiceOf, hostCell, ingressPlanOf, routeKey } from '../claims.js';
 import type { BackendRef, IngressInstance, IngressPlan, PathRule } from '../types.js';
 import { ingressUpstream } from '../backends/upstream.js';
@@ -49,7 +52,23 @@ export function publishPassthrough(instance: IngressInstance): void {
     declarePassthroughHost(instance.traffic, host, backend.name, field);
     instance.shared.publish('passthrough-host', host, true);
   }
-  if (hosts.length > 0) instance.shared.publish('passthrough-hosts', objectKey(instance), hosts);
+  if (hosts.length === 0) return;
+  instance.shared.publish('passthrough-hosts', objectKey(instance), hosts);
+  if (instance.extraContext.migratedClass?.ignoresPassthrough) reportDormant(instance);
+}
+
+/** Tells `rendergate migrate` about an annotation with which ingress-nginx still terminates TLS. */
+function reportDormant(instance: IngressInstance): void {
+  const { get } = migratedIngress(instance);
+  if (!isNginxTrue(get('ssl-passthrough'))) return;
+  const problem =
+    "becomes active, so clients get the Pod's own certificate; " +
+    'ingress-nginx terminates TLS, because it runs without --enable-ssl-passthrough';
+  // Even without the flag, the annotation makes ingress-nginx connect to the Pod with TLS.
+  const hasTlsToPod = /^(HTTPS|GRPCS)$/i.test(get('backend-protocol'));
+  const fix = hasTlsToPod ? 'remove the annotation' : 'replace the annotation with backend-protocol: HTTPS';
+  const annotation = `${NGINX_PREFIX}ssl-passthrough`;
+  warn(instance, 'AnnotationDiffers', `${problem}; to keep that, ${fix}`, { differs: true, annotation });
 }
 
 export function passthroughHostsOf(instance: Pick<IngressInstance, 'renderSubject' | 'shared'>): PassthroughHost[] {
