@@ -189,6 +189,26 @@ it('reads the flags of a Deployment, and the ConfigMap that they name', async ()
   expect(settings.filter(({ status }) => status === 'unsupported')).toMatchObject([{ name: '--annotations-prefix' }]);
 });
 
+it.each([
+  [':v1.13.0', ['--enable-metrics=true'], 'translated'],
+  [':latest', ['--enable-metrics'], 'translated'],
+  [':v1.11.8@sha256:0123', [], 'translated'],
+  [':nginx-1.9.4-hardened1', [], 'translated'],
+  [':v0.49.3', [], 'translated'],
+  [':v1.11.8', ['--enable-metrics=false'], 'unneeded'],
+  [':v1.13.0', ['--enable-metrics=yes'], 'unsupported'],
+  [':v1.12.0', ['--metrics-per-host=false'], undefined],
+  ['@sha256:0123', [], undefined],
+])('carries over the metrics of controller%s with %j: %s', async (tag, args, status) => {
+  const containers = [{ image: `mirror.test:5000/ingress-nginx/controller${tag}`, args }];
+  const { values, settings } = await translate([{ ...deployment(), spec: { template: { spec: { containers } } } }]);
+  const setting = settings.find(({ name }) => name.includes('metrics'));
+  const isOn = status === 'translated';
+  expect(setting?.status).toBe(status);
+  expect(values.extraContext).toEqual(isOn ? { ...DEFAULTS, routeMetrics: true } : DEFAULTS);
+  expect(/other names.*metrics\.md#route-metrics/.test(setting?.message ?? '')).toBe(isOn);
+});
+
 it.each<[string | object[], RegExp]>([
   ['', /has no ConfigMap/],
   ['kind: ConfigMap\ndata: [', /\.yaml:\d/],

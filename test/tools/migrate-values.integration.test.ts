@@ -70,7 +70,12 @@ beforeAll(async () => {
     annotated('plain', {}, 'nginx'),
     annotated('own', own, 'nginx'),
   ];
-  const args = ['/nginx-ingress-controller', '--configmap=edge/main', '--default-ssl-certificate=edge/wildcard'];
+  const args = [
+    '/nginx-ingress-controller',
+    '--configmap=edge/main',
+    '--default-ssl-certificate=edge/wildcard',
+    '--enable-metrics',
+  ];
   const at = (name: string) => ({ metadata: { namespace: 'edge', name } });
   const controller = documents([
     {

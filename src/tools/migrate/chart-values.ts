@@ -55,11 +55,15 @@ export class ChartValues {
     return this.#values as object;
   }
 
-  /** Without the TLS directives: the local HAProxy may lack a cipher, which says nothing about any Ingress. */
+  /**
+   * Without two things that say nothing about any Ingress. The local HAProxy may lack a cipher of the TLS directives.
+   * And `routeMetrics` needs files that a configuration has only if it was loaded with that setting.
+   */
   trialSettings(): object {
     const settings = this.get(['extraContext']);
     if (!isRecord(settings)) return {};
     const directives = Object.entries(isRecord(settings['global']) ? settings['global'] : {});
-    return { ...settings, global: Object.fromEntries(directives.filter(([name]) => !name.startsWith('ssl-'))) };
+    const others = Object.fromEntries(Object.entries(settings).filter(([name]) => name !== 'routeMetrics'));
+    return { ...others, global: Object.fromEntries(directives.filter(([name]) => !name.startsWith('ssl-'))) };
   }
 }

@@ -18,6 +18,8 @@ export interface Controller {
   readonly name: string;
   /** By name, without dashes. Undefined if only the ConfigMap is known. */
   readonly flags: Data | undefined;
+  /** The container image of its workload. */
+  readonly image?: string;
   readonly settings: Data;
   /** The ConfigMaps that flags and settings name, by "namespace/name", if they were found. */
   readonly referenced: ReadonlyMap<string, Data>;
@@ -32,6 +34,7 @@ interface Manifest {
 interface Workload {
   readonly name: string;
   readonly flags: Data;
+  readonly image: string;
 }
 
 type ConfigMapReader = (reference: string) => Data | undefined | Promise<Data | undefined>;
@@ -106,9 +109,9 @@ export async function controllersInCluster(client: ApiClient): Promise<Controlle
   return controllers;
 }
 
-async function controllerOf({ name, flags }: Workload, read: ConfigMapReader): Promise<Controller> {
+async function controllerOf({ name, flags, image }: Workload, read: ConfigMapReader): Promise<Controller> {
   const settings = (await read(flags.get('configmap') ?? '')) ?? new Map<string, string>();
-  return { name, flags, settings, referenced: await readAll(new Map([...settings, ...flags]), read) };
+  return { name, flags, image, settings, referenced: await readAll(new Map([...settings, ...flags]), read) };
 }
 
 async function readAll(settings: Data, read: ConfigMapReader): Promise<Map<string, Data>> {
@@ -137,7 +140,7 @@ function workloadOf(kind: string, manifest: Manifest): Workload[] {
     const next = words[index + 1] ?? '-';
     return name === undefined ? [] : [[name, value ?? (next.startsWith('-') ? 'true' : next)]];
   });
-  return [{ name: `${kind} ${nameOf(manifest)}`, flags: new Map(flags) }];
+  return [{ name: `${kind} ${nameOf(manifest)}`, flags: new Map(flags), image: found.image }];
 }
 
 function dataOf({ text = '{}' }: Manifest): Data {

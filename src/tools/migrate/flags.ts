@@ -20,6 +20,17 @@ const tcpServices: Translation = (value, values, { referenced }) => {
   return data ? values.set(['tcp'], data) : invalid('a ConfigMap of ports and NAMESPACE/NAME:PORT');
 };
 
+const enableMetrics: Translation = (value, values) => {
+  const isOn = booleanOf(value);
+  if (isOn === undefined) return invalid('"true" or "false"');
+  if (!isOn) return UNNEEDED;
+  values.set(['extraContext', 'routeMetrics'], true);
+  const message =
+    'the series have other names and labels than nginx_ingress_controller_*; scrape the new Pods, and rewrite the ' +
+    'queries of dashboards, alerts, autoscalers and canary analysis (see docs/reference/metrics.md#route-metrics)';
+  return { status: 'translated', message };
+};
+
 const FLAGS: Readonly<Record<string, Translation>> = {
   'annotations-prefix': (value) =>
     `${value}/` === NGINX_PREFIX
@@ -36,6 +47,7 @@ const FLAGS: Readonly<Record<string, Translation>> = {
     /^[a-z0-9-]+\/[a-z0-9.-]+$/.test(value)
       ? values.set(['extraContext', 'defaultCertificate'], value)
       : invalid('NAMESPACE/NAME'),
+  'enable-metrics': enableMetrics,
   'enable-ssl-chain-completion': (value) =>
     booleanOf(value) ? unsupported('add the intermediate certificates to each Secret') : UNNEEDED,
   'enable-ssl-passthrough': () => UNNEEDED,
@@ -53,15 +65,22 @@ const FLAGS: Readonly<Record<string, Translation>> = {
   'watch-namespace-selector': () => unsupported('list the namespaces in the chart value watchNamespaces'),
 };
 
-/** They configure the process, its webhook, its metrics or its class. */
+/** They configure the process, its webhook, the details of its metrics or its class. */
 const PROCESS_FLAGS =
-  /^(v$|configmap$|controller-class$|ingress-class|election-|validating-webhook|publish-service$|(enable-)?metrics|report-|update-status|health|profil|log|sync-|shutdown-|post-shutdown-|maxmind-|apiserver-host$|kubeconfig$|.*-(port|buckets)$|disable-(leader-election|full-test|sync-events)$|enable-annotation-validation$)/;
+  /^(v$|configmap$|controller-class$|ingress-class|election-|validating-webhook|publish-service$|metrics|report-|update-status|health|profil|log|sync-|shutdown-|post-shutdown-|maxmind-|apiserver-host$|kubeconfig$|.*-(port|buckets)$|disable-(leader-election|full-test|sync-events)$|enable-annotation-validation$)/;
 
 export function translateFlags(controller: Controller, values: ChartValues): void {
-  for (const [name, value] of controller.flags ?? []) {
+  for (const [name, value] of flagsOf(controller)) {
     if (PROCESS_FLAGS.test(name)) continue;
     const translate = Object.hasOwn(FLAGS, name) ? FLAGS[name] : undefined;
     const { status, message } = translate?.(value, values, controller) ?? unsupported();
     values.record(`--${name}`, status, message);
   }
+}
+
+/** Includes `--enable-metrics` for a release before 1.12, in which it is on by default. */
+function flagsOf({ flags = new Map(), image = '' }: Controller): ReadonlyMap<string, string> {
+  const [, major, minor] = /:(?:v|nginx-)?(\d+)\.(\d+)\.\d+[^/]*$/.exec(image) ?? [];
+  const hasMetricsByDefault = major === '0' || (major === '1' && Number(minor) < 12);
+  return hasMetricsByDefault ? new Map([['enable-metrics', 'true'], ...flags]) : flags;
 }
