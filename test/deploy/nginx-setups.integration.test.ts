@@ -183,6 +183,47 @@ it.each([
   },
 );
 
+describe('a host beside those in spec.tls', () => {
+  const beside = (name: string, host: string) => ({
+    tls: [{ hosts: [`${name}.test`], secretName: 'own' }],
+    rules: [root(`${name}.test`), root(host)],
+  });
+  const base = [...classes, ...service('shop', 'web', ports[0]), tlsSecret('shop/own', synced)];
+  const settings = { defaultCertificate: 'edge/default' };
+
+  it('is redirected if the default certificate covers it', async () => {
+    const ingresses = [
+      nginx('shop/covered', beside('a', 'covered.tls.test')),
+      nginx('shop/neighbor', { rules: [rule('covered.tls.test', ['Prefix', '/neighbor', 'web'])] }),
+      nginx('shop/uncovered', beside('b', 'uncovered.test')),
+      nginx('shop/off', beside('c', 'off.tls.test'), { 'ssl-redirect': 'false' }),
+      nginx('shop/plain', { rules: [root('plain.tls.test')] }),
+      ingress('shop', 'native', beside('d', 'native.tls.test')),
+    ];
+    const own = await openSite([...base, tlsSecret('edge/default', wildcard), ...ingresses], [], {}, settings);
+    const statusOf = async (host: string, path = '/') => (await own.ask({ host, path })).status;
+
+    expect(await statusOf('covered.tls.test')).toBe(308);
+    expect(await statusOf('covered.tls.test', '/neighbor')).toBe(308);
+    expect((await visit(own.https, { servername: 'covered.tls.test' })).commonName).toBe('*.tls.test');
+    for (const host of ['uncovered.test', 'off.tls.test', 'plain.tls.test', 'native.tls.test'])
+      expect([host, await statusOf(host)]).toEqual([host, 200]);
+  });
+
+  it('follows a change of the default certificate, as a cold render does', async () => {
+    const others = [...base, nginx('shop/app', beside('a', 'covered.tls.test'))];
+    const covering = tlsSecret('edge/default', wildcard);
+    const cluster = await openCluster([...others, tlsSecret('edge/default', listed)], settings);
+    const before = (await cluster.files()).get('haproxy.cfg');
+
+    await cluster.store(covering);
+
+    const after = await cluster.files();
+    expect(after.get('haproxy.cfg')).not.toBe(before);
+    expect(after).toEqual(await renderCluster([...others, covering], settings));
+  });
+});
+
 it('follows the cookie of another Ingress for the Service port, and does not set it', async () => {
   const first = await site.ask({ host: 'sticky.test' });
   const headers = { cookie: first.headers['set-cookie']?.[0]?.split(';')[0] ?? '' };

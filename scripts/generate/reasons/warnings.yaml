@@ -280,7 +280,7 @@ Certificates:
     meaning: "`ssl-redirect` is on for a host without a certificate."
     fix: Add the host to `spec.tls`, or turn the redirect off.
   HostNotRedirected:
-    meaning: "`rendergate migrate` found a host that no certificate of `spec.tls` covers, so it is not redirected to HTTPS."
+    meaning: "`rendergate migrate` found a host that neither `spec.tls` nor the default certificate covers, so it is not redirected to HTTPS."
     fix: List it in a `tls` entry.
 
 Client certificates and TLS to backends:

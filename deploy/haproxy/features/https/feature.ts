@@ -18,7 +18,8 @@ const ANNOTATIONS = {
       names: ['ssl-redirect'],
       // There it applies only to hosts with TLS.
       parse: (value, context) => parseBoolean(value, context) && 'with-certificate',
-      difference: 'A host is not redirected if `spec.tls` neither lists it nor has a certificate that covers it.',
+      difference:
+        'A host that `spec.tls` does not list is redirected only if one of its certificates or the default certificate covers it.',
       isNoticeable: false,
     },
   },

@@ -31,7 +31,7 @@ export function httpsRedirects(
     );
   }
   if (instance.extraContext.migrationReport && nginx && !sslRedirect && missing && plan.certificates.length > 0) {
-    const message = `no certificate of spec.tls covers ${missing}, so HTTP requests for it are not redirected to HTTPS`;
+    const message = `neither spec.tls nor the default certificate covers ${missing}, so it is not redirected to HTTPS`;
     warn(instance, 'HostNotRedirected', `${message}; list it in a tls entry`);
   }
   return sslRedirect === true || (secured.length > 0 && secured.length === plan.hosts.length) || secured;

@@ -27,7 +27,7 @@ interface TlsEntry extends Candidate {
   file: string;
   hosts: string[];
   isDefault: boolean;
-  /** The default certificate stands in for a Secret, which has a warning of its own. */
+  /** The default certificate stands in for a Secret, which has a warning of its own, or for a missing entry. */
   isSubstitute?: true;
 }
 
@@ -64,6 +64,8 @@ export function publishTls(
     const covering = entries.filter((entry) => !entry.isDefault && covers(entry, host));
     if (covering.length > 0) byHost.set(host, covering);
   }
+  const uncovered = omitted.filter((host) => !byHost.has(host));
+  entries.push(...defaultEntriesFor(instance, uncovered, entries));
   const chosen = new Map(
     [...byHost.keys()].map((host) => [
       host,
@@ -183,6 +185,19 @@ function substituteEntry(instance: IngressInstance, hosts: string[], isExplicit:
   const file = fallback ? CERTS + certificateFile(fallback.secret) : '';
   const candidate = fallback ?? candidateOf(instance.clock, '', undefined);
   return { ...candidate, file, hosts, isExplicit, isDefault: true, isSubstitute: true };
+}
+
+/**
+ * ingress-nginx gives the default certificate to every host that spec.tls leaves out, and so redirects it to HTTPS. Here the
+ * certificate must cover the host, or the redirect would lead to an error. Its expiry does not bring plain HTTP back.
+ */
+function defaultEntriesFor(instance: IngressInstance, hosts: string[], entries: TlsEntry[]): TlsEntry[] {
+  const taken = new Set(entries.flatMap((entry) => entry.hosts));
+  const left = hosts.filter((host) => !taken.has(host));
+  if (left.length === 0) return [];
+  const entry = substituteEntry(instance, left, false);
+  const covered = left.filter((host) => covers(entry, host));
+  return covered.length > 0 ? [{ ...entry, hosts: covered }] : [];
 }
 
 function defaultCovers(instance: IngressInstance, hosts: string[]): boolean {
