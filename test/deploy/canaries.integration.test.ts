@@ -160,6 +160,30 @@ describe.each([true, false])('with canaryBackends %s', (canaryBackends) => {
     expect(await answers()).toEqual(['next-2']);
   });
 
+  test('two rollouts that copy all paths each get their own', async () => {
+    const copy = (name, day, web, api, annotations) => {
+      const rules = [rule('two.test', ['Prefix', '/', web], ['Prefix', '/api', api])];
+      return ingress('shop', name, { rules }, annotations, { creationTimestamp: `2026-01-0${day}T00:00:00Z` });
+    };
+    const byHeader = (name) => ({ canary: 'true', 'canary-by-header': name });
+    const others = [
+      ...serviceWithPods('shop', 'api', [shell]),
+      ...serviceWithPods('shop', 'api-next', [sick]),
+      copy('two', 1, 'main', 'api', {}),
+      copy('two-web', 2, 'next', 'api', byHeader('X-Web')),
+      copy('two-api', 3, 'main', 'api-next', byHeader('X-Api')),
+      copy('late', 4, 'main', 'next', byHeader('X-Late')),
+    ];
+    await site.deploy(await version({ pods: [MAIN[0]], next: [NEXT[0]], others, settings }));
+    const onBothPaths = async (header) => {
+      const request = { host: 'two.test', headers: { [header]: 'always' } };
+      return [(await ask(request)).answer, (await ask({ ...request, path: '/api' })).answer];
+    };
+    expect(await onBothPaths('x-web')).toEqual(['next-1', 'shell']);
+    expect(await onBothPaths('x-api')).toEqual(['main-1', 'sick']);
+    expect(await onBothPaths('x-late')).toEqual(['main-1', 'shell']);
+  });
+
   test('the header decides before the cookie, also among long headers', async () => {
     const selection = { 'canary-by-header': 'User-Agent', 'canary-by-header-pattern': '(?i)(iphone|android) \\d+$' };
     await site.deploy(await version({ canary: { ...ALL, ...selection, 'canary-by-cookie': 'beta' }, settings }));

@@ -31,8 +31,8 @@ declare module '../common/cells.js' {
     /** By "NAMESPACE HOST". */
     'server-snippet-host': ServerSnippetClaim;
 
-    /** By "NAMESPACE ROUTE_KEY". */
-    canary: CanaryClaim;
+    /** By "SERVICE PORT", in a cell for each "NAMESPACE ROUTE_KEY". */
+    [canariesOfRoute: `canaries of ${string}`]: CanaryClaim;
     /** By "NAMESPACE HOST". */
     'canary-host': true;
     /** By "namespace/name". */

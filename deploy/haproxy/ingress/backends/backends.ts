@@ -111,7 +111,7 @@ function draftsOf(
       : sharedBalancing(instance, annotated, ref, plan.rank);
     const { upstream, marker } = upstreamOrDefault(budget.reader(), ref, settings, solver ? undefined : fallback);
     const candidates = withCanary || usesCaptures(settings) ? routesTo(instance, plan, index) : [];
-    const found = withCanary ? withinLimit(ref, canariesOf(budget.reader(), plan, candidates, settings)) : [];
+    const found = withCanary ? withinLimit(ref, canariesOf(budget.reader(), plan, ref, candidates, settings)) : [];
     const joins = found.length > 0 && !instance.extraContext.canaryBackends;
     const canaries = joins ? joinedCanaries(found, upstream.servers) : found;
     const routes = joins || usesCaptures(settings) ? candidates : [];

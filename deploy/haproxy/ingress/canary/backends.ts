@@ -7,11 +7,12 @@ import { spellingsOf } from '../../backend/trusted-headers.js';
 import type { Rank } from '../../common/cells.js';
 import { namespaceOf, ownerOf, parseRank } from '../../common/claims.js';
 import { type Instance, warn } from '../../common/instance.js';
+import { canaryClaim } from './claims.js';
 import type { ServedCanary } from './types.js';
 import { backendNameAt } from '../claims.js';
 import { routesTo } from '../paths/route-patterns.js';
 import { sessionCookieName } from '../backends/shared-balancing.js';
-import type { CanaryBackend, CanaryClaim, IngressInstance, IngressPlan } from '../types.js';
+import type { CanaryBackend, IngressInstance, IngressPlan } from '../types.js';
 
 export type RouteReader = Pick<Instance, 'shared' | 'extraContext'>;
 
@@ -25,14 +26,10 @@ export function canaryKey(rank: Rank): string {
   return identifier(namespaceOf(rank), parseRank(rank).name);
 }
 
-/** @param key A `routeKey`, or "=HOST" for a default backend. */
-export function canaryClaim({ shared }: Pick<Instance, 'shared'>, rank: Rank, key: string): CanaryClaim | undefined {
-  return shared.select('routing', 'canary', `${namespaceOf(rank)} ${key}`);
-}
-
 /** What a route's entry in a map has after its backend: "|CANARY BACKEND|CANARY KEY|SESSION COOKIE", or nothing. */
 export function canaryFields(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
-  const [claim, ref] = [canaryClaim(reader, plan.rank, key), plan.backends[backend]];
+  const ref = plan.backends[backend];
+  const claim = ref && canaryClaim(reader, plan.rank, key, ref);
   if (!claim || !ref || !reader.extraContext.canaryBackends) return '';
   const cookie = sessionCookieName(reader, plan, ref);
   return ['', canaryBackendName(ref.name, claim.backend), canaryKey(claim.rank), ...(cookie ? [cookie] : [])].join('|');
@@ -45,8 +42,10 @@ export function routeValue(reader: RouteReader, plan: IngressPlan, key: string, 
 
 /** The names that the canaries of one backend can have. */
 export function canaryBackendNames(reader: RouteReader, plan: IngressPlan, backend: number): string[] {
-  const claims = routesTo(reader, plan, backend).flatMap(({ key }) => canaryClaim(reader, plan.rank, key) ?? []);
-  return unique(claims.map((claim) => canaryBackendName(backendNameAt(plan, backend), claim.backend)));
+  const main = plan.backends[backend];
+  if (!main) return [];
+  const claims = routesTo(reader, plan, backend).flatMap(({ key }) => canaryClaim(reader, plan.rank, key, main) ?? []);
+  return unique(claims.map((claim) => canaryBackendName(main.name, claim.backend)));
 }
 
 /** The frontend sends no request to a canary backend that does not exist or has no servers. */

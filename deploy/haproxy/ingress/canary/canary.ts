@@ -12,17 +12,18 @@ import { publishServices } from '../../features/zones/services.js';
 import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
 import { WEIGHT_SCALE } from '../../features/canary/feature.js';
 import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
-import { canaryBackendName, canaryClaim } from './backends.js';
+import { canaryBackendName } from './backends.js';
+import { canaryClaim, claimRoute, isSameServicePort } from './claims.js';
 import { selectionEntries } from './selection.js';
 import { serverEntries } from './servers.js';
-import { backendNameAt, defaultServiceOf, routeKey } from '../claims.js';
+import { defaultServiceOf, routeKey } from '../claims.js';
 import { defaultHosts } from '../paths/route-patterns.js';
 import { pathTypeOf } from '../traffic.js';
 import type { CanaryPlan, MapEntry, ServedCanary } from './types.js';
-import type { CanaryBackend, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from '../types.js';
+import type { BackendRef, CanaryBackend, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from '../types.js';
 import { ingressUpstream, resolvedTargetOf, targetOf } from '../backends/upstream.js';
 
-/** Publishes the claims of a canary. They are keyed by namespace, so that it cannot take another tenant's requests. */
+/** Publishes the plan of a canary, and its claims to routes. */
 export function publishCanary(instance: IngressInstance, settings: Settings, rules: IngressRules, rank: Rank): void {
   const {
     shared,
@@ -58,14 +59,14 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     const backend = backends[index];
     if (!backend) continue;
     shared.publish('canary-host', `${namespace} ${host}`, true);
-    shared.publish('canary', `${namespace} ${key}`, { access, backend, rank, ...selection }, { rank, title: null });
+    claimRoute(instance, key, { access, backend, rank, ...selection });
   }
   publishServices(instance, () => backends.map(({ service }) => ({ name: service })));
   const threshold = Math.ceil((Math.min(weight, total) * WEIGHT_SCALE) / total);
   shared.publish('canary-plan', objectKey(instance), {
     backends,
-    keys: claims.map(({ key }) => key),
     rank,
+    routes: claims.map(({ index, key }) => ({ index, key })),
     selection,
     threshold,
   });
@@ -83,12 +84,13 @@ export function hasCanary({ shared, renderSubject }: IngressInstance, { hosts }:
 export function canariesOf(
   instance: IngressInstance,
   { rank }: IngressPlan,
+  main: BackendRef,
   routes: { key: string }[],
   settings: Settings,
 ): ServedCanary[] {
   const canaries = new Map<string, CanaryClaim & { routes: number[] }>();
   routes.forEach(({ key }, index) => {
-    const canary = canaryClaim(instance, rank, key);
+    const canary = canaryClaim(instance, rank, key, main);
     if (!canary) return;
     if (canary.access.some((setting) => !(setting in settings))) {
       const message = `the canary ${ownerOf(canary.rank)} gets no requests: it has an access rule that this Ingress lacks`;
@@ -108,15 +110,24 @@ export function canariesOf(
 export function canaryEntries(instance: IngressInstance): MapEntry[] {
   const plan = instance.shared.select('routing', 'canary-plan', objectKey(instance));
   if (!plan) return [];
-  const mains = new Map<Rank, Map<string, string>>();
-  for (const key of plan.keys) {
-    const main = mainOf(instance, plan, key);
+  const mains = new Map<Rank, Map<string, BackendRef | undefined>>();
+  const joined = new Set<Rank>();
+  for (const { index, key } of plan.routes) {
+    const main = mainOf(instance, key);
     if (main === undefined) continue;
     const backends = mains.get(main) ?? backendsByRoute(winnerOf(instance.shared, 'routing', 'plan', ownerOf(main)));
     mains.set(main, backends);
-    declareCanary(instance, plan, key, backends.get(key));
+    const [own, stable] = [plan.backends[index], backends.get(key)];
+    if (!own || !stable || isSameServicePort(own, stable)) continue;
+    const claim = canaryClaim(instance, plan.rank, key, stable);
+    if (claim?.rank === plan.rank) {
+      joined.add(main);
+      declareCanary(instance, plan, key, claim, stable);
+    } else if (claim) {
+      warn(instance, 'CanaryTaken', `${titleOf(key)} already has the canary ${ownerOf(claim.rank)}`);
+    }
   }
-  for (const main of mains.keys()) warnAboutOwnSettings(instance, parseRank(main).name);
+  for (const main of joined) warnAboutOwnSettings(instance, parseRank(main).name);
   const event: IngressInstance['event'] = (type, reason, message, options) =>
     instance.event(type, reason, message.replace('get a 503', 'go to the main Service'), options);
   // This also reports the problems of the Services.
@@ -128,10 +139,10 @@ export function canaryEntries(instance: IngressInstance): MapEntry[] {
   return found.flatMap(({ backend, servers }) => serverEntries(backend, plan.threshold, servers));
 }
 
-function backendsByRoute(plan: IngressPlan): Map<string, string> {
-  const backends = new Map(defaultHosts(plan).map((host) => [`=${host}`, backendNameAt(plan, plan.fallback ?? 0)]));
+function backendsByRoute(plan: IngressPlan): Map<string, BackendRef | undefined> {
+  const backends = new Map(defaultHosts(plan).map((host) => [`=${host}`, plan.backends[plan.fallback ?? 0]]));
   for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])])
-    for (const route of routes) backends.set(routeKey(host, route), backendNameAt(plan, route.backend));
+    for (const route of routes) backends.set(routeKey(host, route), plan.backends[route.backend]);
   return backends;
 }
 
@@ -139,40 +150,43 @@ function backendsByRoute(plan: IngressPlan): Map<string, string> {
  * @param key The `routeKey` of a route whose canary this Ingress is.
  * @param main The backend of that route.
  */
-function declareCanary(instance: IngressInstance, { rank, threshold }: CanaryPlan, key: string, main?: string): void {
-  const claim = canaryClaim(instance, rank, key);
+function declareCanary(
+  instance: IngressInstance,
+  { threshold }: CanaryPlan,
+  key: string,
+  { header, cookie, backend }: CanaryClaim,
+  main: BackendRef,
+): void {
   const [, exact, host = '', path] = /^(=?)([^/]*)(.*)$/.exec(key) ?? [];
-  if (!claim) return;
-  const { header, cookie, backend } = claim;
   const when = [header && `header ${header}`, cookie && `cookie ${cookie}`, `${(100 * threshold) / WEIGHT_SCALE}%`];
   instance.traffic.canary({
     ...{ entryPoint: INGRESS_ENTRY_POINT, table: host, host, path: path || '/' },
     pathType: path ? pathTypeOf({ exact: Boolean(exact), path }) : 'default',
     service: serviceTitle(targetOf(instance, backend)),
-    backend: main && instance.extraContext.canaryBackends ? canaryBackendName(main, backend) : undefined,
+    backend: instance.extraContext.canaryBackends ? canaryBackendName(main.name, backend) : undefined,
     when: when.filter(Boolean).join(', '),
   });
 }
 
-/** The main Ingress of a route. Warns if the canary gets none of its requests. */
-function mainOf(instance: IngressInstance, { rank }: CanaryPlan, key: string): Rank | undefined {
+function titleOf(key: string): string {
+  return key.replace(/^=/, '');
+}
+
+/** The main Ingress of a route. Warns if there is none. */
+function mainOf(instance: IngressInstance, key: string): Rank | undefined {
   const { shared } = instance;
-  const title = key.replace(/^=/, '');
+  const title = titleOf(key);
   const isHostDefault = !key.includes('/') && key !== '=*';
   const main = isHostDefault ? shared.select('routing', 'host', title) : shared.select('routing', 'route', key);
-  const winner = canaryClaim(instance, rank, key)?.rank ?? rank;
   if (
     !main ||
     isOtherNamespace(instance, main) ||
     (isHostDefault && defaultServiceOf(winnerOf(shared, 'routing', 'plan', ownerOf(main))) === null)
   ) {
     warn(instance, 'CanaryWithoutMain', `the canary is ignored: no Ingress in its namespace serves ${title}`);
-  } else if (winner !== rank) {
-    warn(instance, 'CanaryTaken', `${title} already has the canary ${ownerOf(winner)}`);
-  } else {
-    return main;
+    return undefined;
   }
-  return undefined;
+  return main;
 }
 
 /** Rollout tools copy the annotations of the main Ingress, so only those that differ are reported. */

@@ -7,7 +7,8 @@ export type ServedCanary = CanaryClaim & { routes: number[]; upstream: Upstream 
 
 export interface CanaryPlan {
   backends: CanaryBackend[];
-  keys: string[];
+  /** `index` is the route's place in `backends`. */
+  routes: { index: number; key: string }[];
   rank: Rank;
   selection: Pick<CanaryClaim, 'cookie' | 'header' | 'pattern' | 'value'>;
   threshold: number;
