@@ -46,6 +46,19 @@ const tls = (host: string): object => ({ tls: [{ hosts: [host], secretName: 'tls
 const STRINGS = { ingressClassName: 'strings' };
 const REGEX = { 'use-regex': 'true' };
 
+const HEADER_SNIPPET = 'more_set_headers "X-Frame-Options: DENY";';
+
+/** Snippets that only the canary has, by the name of the main Ingress. */
+const CANARY_SNIPPETS: Record<string, Annotations> = {
+  'stale-header': { 'configuration-snippet': HEADER_SNIPPET, 'server-snippet': 'add_header X-Site shop;' },
+  'stale-condition': { 'configuration-snippet': `set $a 1; if ($http_origin) { ${HEADER_SNIPPET} }` },
+  'stale-deny': { 'configuration-snippet': `${HEADER_SNIPPET} deny 192.0.2.0/24;` },
+  'stale-return': { 'configuration-snippet': 'if ($http_x_guest) { return 403; }' },
+  'stale-rewrite': { 'configuration-snippet': 'rewrite ^/admin /denied break;' },
+  'stale-location': { 'configuration-snippet': HEADER_SNIPPET, 'server-snippet': 'location /admin { deny all; }' },
+  'stale-range': { 'configuration-snippet': HEADER_SNIPPET, 'whitelist-source-range': '192.0.2.0/24' },
+};
+
 export const ingresses = [
   native('wild', paths('*.wild.test')),
   native('solver', paths('a.wild.test', { [CHALLENGE]: 'next' })),
@@ -125,6 +138,10 @@ export const ingresses = [
   native('all', paths('all.test', { '/': 'web', '/stable': 'web' }), { 'load-balance': 'source' }),
   canary('all', { 'canary-weight': '100', 'canary-by-cookie': 'canary' }),
   canary('stricter', { 'canary-weight': '100', 'whitelist-source-range': '192.0.2.0/24' }),
+  ...Object.entries(CANARY_SNIPPETS).flatMap(([name, snippets]) => [
+    single(name),
+    canary(name, { 'canary-weight': '100', ...snippets }),
+  ]),
   native('guarded', paths('guarded.test'), RESTRICTED),
   canary('guarded', { 'canary-weight': '100' }),
   native('empty-canary', paths('empty.test', { '/': 'missing' }), { canary: 'true', 'canary-weight': '100' }),

@@ -197,6 +197,13 @@ describe('canaries', () => {
     ['all', '/stable', 'web /stable'],
     ['guarded', '/', '403'],
     ['stricter', '/', 'web /'],
+    ['stale-header', '/', 'next /'],
+    ['stale-condition', '/', 'next /'],
+    ['stale-deny', '/', 'web /'],
+    ['stale-return', '/', 'web /'],
+    ['stale-rewrite', '/', 'web /'],
+    ['stale-location', '/', 'web /'],
+    ['stale-range', '/', 'web /'],
     ['empty', '/', 'web /'],
     ['foreign', '/', 'web /'],
   ]);

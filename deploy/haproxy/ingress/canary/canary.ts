@@ -1,7 +1,6 @@
 // A canary Ingress takes some of the requests for routes of a main Ingress. It only publishes claims. The main Ingress
 // writes its servers, as canary-backends.ts or canary-servers.ts describes.
 import { fail } from 'rendergate';
-import { accessSettings } from '../../annotations/access.js';
 import { annotationField, type Settings } from '../../annotations/table.js';
 import { serversOf } from '../../backend/servers.js';
 import { serviceTitle } from '../../backend/service-refs.js';
@@ -12,6 +11,7 @@ import { publishServices } from '../../features/zones/services.js';
 import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
 import { WEIGHT_SCALE } from '../../features/canary/feature.js';
 import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
+import { requiredSettings } from './access.js';
 import { canaryBackendName } from './backends.js';
 import { canaryClaim, claimRoute, isSameServicePort } from './claims.js';
 import { selectionEntries } from './selection.js';
@@ -45,7 +45,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     canaryCookie: cookie = null,
   } = settings;
   const selection = { cookie, header, pattern, value };
-  const access = accessSettings(settings);
+  const access = requiredSettings(settings);
   const backends = rules.backends.map((one): CanaryBackend =>
     settings.serviceUpstream ? { ...one, serviceUpstream: true } : one,
   );
