@@ -164,6 +164,29 @@ it('counts from zero when a backend is deleted and created again between two scr
   await expectTotal('requests_total', { object_name: 'again' }, 3);
 });
 
+it("counts and logs a canary's requests under its own Service", async () => {
+  const failing = await listen(createServer((_, response) => response.writeHead(500).end()));
+  const rules = [rule('split.test', ['Prefix', '/', 'next'])];
+  const canary = ingress('shop', 'split-canary', { rules }, { canary: 'true', 'canary-by-header': 'X-Canary' });
+  const rollout = [...service('shop', 'next', failing), web('split'), canary];
+  await site.deploy(await render({ ...ON, jsonAccessLog: true }, rollout));
+  await requests(2, 'split');
+  await send({ host: 'split.test', headers: { 'x-canary': 'always' } }, site.ports.http);
+
+  const stable = { object_name: 'split', service_name: 'web' };
+  const next = { object_name: 'split', service_name: 'next' };
+  await expectTotal('requests_total', { ...next, code: '5xx' }, 1);
+  await expectTotal('requests_total', { ...stable, code: '2xx' }, 2);
+  await expectTotal('requests_total', { object_name: 'split' }, 3);
+  await expectTotal('request_seconds_count', next, 1);
+  await expectTotal('request_seconds_count', stable, 2);
+
+  const lines = (): string[] => site.master.printed().match(/^.*"name":"split".*$/gm) ?? [];
+  await until(() => lines().length === 3, 20_000, 'all log lines');
+  const logged = lines().map((line) => JSON.parse(line) as { service: string; status: number });
+  expect(logged.map((line) => `${line.service} ${line.status}`).sort()).toEqual(['next 500', 'web 200', 'web 200']);
+});
+
 it('samples the given share, also with the JSON log', async () => {
   await site.deploy(await render({ routeMetrics: true, jsonAccessLog: true }, [web('sampled')]));
   await requests(202, 'sampled');

@@ -4,7 +4,7 @@ import { identifier } from 'rendergate';
 import { backendCopies } from '../backend-tls/identities.js';
 import type { Instance } from '../common/instance.js';
 import { routeKindOf } from '../common/route-kinds.js';
-import { canaryBackendNames } from '../ingress/canary/backends.js';
+import { canaryServices } from '../ingress/canary/backends.js';
 import { hasCanary } from '../ingress/canary/canary.js';
 import { ingressPlanOf } from '../ingress/claims.js';
 import { hostRedirects } from '../ingress/hosts/aliases.js';
@@ -47,13 +47,15 @@ function ofIngress(instance: Instance): Named[] {
   if (!plan) return [];
   const { namespace } = instance.renderSubject;
   const withCanary = instance.extraContext.canaryBackends && hasCanary(instance, plan);
+  const backends = plan.backends.flatMap((main, index) => [
+    main,
+    ...(withCanary ? canaryServices(instance, plan, index) : []),
+  ]);
   return [
-    ...plan.backends.flatMap(({ name, service }, index) =>
-      [name, ...(withCanary ? canaryBackendNames(instance, plan, index) : [])].map((one) => ({
-        name: one,
-        service: service === NO_SERVICE ? undefined : { namespace, name: service },
-      })),
-    ),
+    ...backends.map(({ name, service }) => ({
+      name,
+      service: service === NO_SERVICE ? undefined : { namespace, name: service },
+    })),
     ...hostRedirects(instance, plan).map(({ backend }) => ({ name: backend })),
     ...(plan.nginx ? [{ name: unroutedBackend(plan.rank) }] : []),
   ];

@@ -1,6 +1,6 @@
 // A canary gets a copy of the main Ingress's backend, with its own servers. So every rule of the main Ingress applies,
 // and HAProxy balances within the Service that the frontend has chosen (features/canary/frontend-canary.eta).
-import { identifier, sha256, unique } from 'rendergate';
+import { identifier, sha256 } from 'rendergate';
 import type { Backend, Policy, Upstream } from '../../backend/model.js';
 import { lastResortOf } from '../../backend/servers.js';
 import { spellingsOf } from '../../backend/trusted-headers.js';
@@ -12,7 +12,7 @@ import type { ServedCanary } from './types.js';
 import { backendNameAt } from '../claims.js';
 import { routesTo } from '../paths/route-patterns.js';
 import { sessionCookieName } from '../backends/shared-balancing.js';
-import type { CanaryBackend, IngressInstance, IngressPlan } from '../types.js';
+import type { BackendRef, CanaryBackend, IngressInstance, IngressPlan } from '../types.js';
 
 export type RouteReader = Pick<Instance, 'shared' | 'extraContext'>;
 
@@ -40,12 +40,17 @@ export function routeValue(reader: RouteReader, plan: IngressPlan, key: string, 
   return backendNameAt(plan, backend) + canaryFields(reader, plan, key, backend);
 }
 
-/** The names that the canaries of one backend can have. */
-export function canaryBackendNames(reader: RouteReader, plan: IngressPlan, backend: number): string[] {
+/** The names that the canaries of one backend can have, each with its Service. */
+export function canaryServices(
+  reader: RouteReader,
+  plan: IngressPlan,
+  backend: number,
+): Pick<BackendRef, 'name' | 'service'>[] {
   const main = plan.backends[backend];
   if (!main) return [];
   const claims = routesTo(reader, plan, backend).flatMap(({ key }) => canaryClaim(reader, plan.rank, key, main) ?? []);
-  return unique(claims.map((claim) => canaryBackendName(main.name, claim.backend)));
+  const services = new Map(claims.map((claim) => [canaryBackendName(main.name, claim.backend), claim.backend.service]));
+  return [...services].map(([name, service]) => ({ name, service }));
 }
 
 /** The frontend sends no request to a canary backend that does not exist or has no servers. */
