@@ -197,6 +197,8 @@ describe('canaries', () => {
     ['all', '/stable', 'web /stable'],
     ['guarded', '/', '403'],
     ['stricter', '/', 'web /'],
+    ['pair', '/admin', 'web /admin'],
+    ['pair', '/', 'web /'],
     ['stale-header', '/', 'next /'],
     ['stale-condition', '/', 'next /'],
     ['stale-deny', '/', 'web /'],

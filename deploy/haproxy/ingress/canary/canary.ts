@@ -89,21 +89,40 @@ export function canariesOf(
   settings: Settings,
 ): ServedCanary[] {
   const canaries = new Map<string, CanaryClaim & { routes: number[] }>();
+  const refused: CanaryClaim[] = [];
   routes.forEach(({ key }, index) => {
     const canary = canaryClaim(instance, rank, key, main);
     if (!canary) return;
     if (canary.access.some((setting) => !(setting in settings))) {
+      refused.push(canary);
       const message = `the canary ${ownerOf(canary.rank)} gets no requests: it has an access rule that this Ingress lacks`;
       return warn(instance, 'CanarySettingIgnored', message);
     }
     const { name } = canary.backend;
     canaries.set(name, { ...canary, routes: [...(canaries.get(name)?.routes ?? []), index] });
   });
-  return [...canaries.values()].map((canary) => {
+  const served = [...canaries.values()].filter((canary) => !sharesBackend(instance, main, canary, refused));
+  return served.map((canary) => {
     // The canary reports the problems of its Service itself.
     const own = { ...settings, serviceUpstream: canary.backend.serviceUpstream ?? false };
     return { ...canary, upstream: ingressUpstream(silenced(instance), canary.backend, own) };
   });
+}
+
+/** Warns if a canary has the backend of a refused one. The frontend would send that one's requests to it too. */
+function sharesBackend(
+  instance: IngressInstance,
+  main: BackendRef,
+  canary: CanaryClaim,
+  refused: CanaryClaim[],
+): boolean {
+  if (!instance.extraContext.canaryBackends) return false;
+  const other = refused.find(({ backend }) => isSameServicePort(backend, canary.backend));
+  if (!other) return false;
+  const cause = `${ownerOf(other.rank)} has the same Service, and an access rule that this Ingress lacks`;
+  const message = `the canary ${ownerOf(canary.rank)} gets no requests for ${main.service}: ${cause}`;
+  warn(instance, 'CanarySettingIgnored', message);
+  return true;
 }
 
 /** The entries of canary.map for a canary Ingress. */
