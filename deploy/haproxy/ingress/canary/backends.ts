@@ -1,17 +1,18 @@
 // A canary gets a copy of the main Ingress's backend, with its own servers. So every rule of the main Ingress applies,
 // and HAProxy balances within the Service that the frontend has chosen (features/canary/frontend-canary.eta).
-import { identifier, sha256, unique } from 'rendergate';
+import { identifier, sha256 } from 'rendergate';
 import type { Backend, Policy, Upstream } from '../../backend/model.js';
 import { lastResortOf } from '../../backend/servers.js';
 import { spellingsOf } from '../../backend/trusted-headers.js';
 import type { Rank } from '../../common/cells.js';
 import { namespaceOf, ownerOf, parseRank } from '../../common/claims.js';
 import { type Instance, warn } from '../../common/instance.js';
+import { canaryClaim } from './claims.js';
 import type { ServedCanary } from './types.js';
 import { backendNameAt } from '../claims.js';
 import { routesTo } from '../paths/route-patterns.js';
 import { sessionCookieName } from '../backends/shared-balancing.js';
-import type { CanaryBackend, CanaryClaim, IngressInstance, IngressPlan } from '../types.js';
+import type { BackendRef, CanaryBackend, IngressInstance, IngressPlan } from '../types.js';
 
 export type RouteReader = Pick<Instance, 'shared' | 'extraContext'>;
 
@@ -25,14 +26,10 @@ export function canaryKey(rank: Rank): string {
   return identifier(namespaceOf(rank), parseRank(rank).name);
 }
 
-/** @param key A `routeKey`, or "=HOST" for a default backend. */
-export function canaryClaim({ shared }: Pick<Instance, 'shared'>, rank: Rank, key: string): CanaryClaim | undefined {
-  return shared.select('routing', 'canary', `${namespaceOf(rank)} ${key}`);
-}
-
 /** What a route's entry in a map has after its backend: "|CANARY BACKEND|CANARY KEY|SESSION COOKIE", or nothing. */
 export function canaryFields(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
-  const [claim, ref] = [canaryClaim(reader, plan.rank, key), plan.backends[backend]];
+  const ref = plan.backends[backend];
+  const claim = ref && canaryClaim(reader, plan.rank, key, ref);
   if (!claim || !ref || !reader.extraContext.canaryBackends) return '';
   const cookie = sessionCookieName(reader, plan, ref);
   return ['', canaryBackendName(ref.name, claim.backend), canaryKey(claim.rank), ...(cookie ? [cookie] : [])].join('|');
@@ -43,10 +40,17 @@ export function routeValue(reader: RouteReader, plan: IngressPlan, key: string, 
   return backendNameAt(plan, backend) + canaryFields(reader, plan, key, backend);
 }
 
-/** The names that the canaries of one backend can have. */
-export function canaryBackendNames(reader: RouteReader, plan: IngressPlan, backend: number): string[] {
-  const claims = routesTo(reader, plan, backend).flatMap(({ key }) => canaryClaim(reader, plan.rank, key) ?? []);
-  return unique(claims.map((claim) => canaryBackendName(backendNameAt(plan, backend), claim.backend)));
+/** The names that the canaries of one backend can have, each with its Service. */
+export function canaryServices(
+  reader: RouteReader,
+  plan: IngressPlan,
+  backend: number,
+): Pick<BackendRef, 'name' | 'service'>[] {
+  const main = plan.backends[backend];
+  if (!main) return [];
+  const claims = routesTo(reader, plan, backend).flatMap(({ key }) => canaryClaim(reader, plan.rank, key, main) ?? []);
+  const services = new Map(claims.map((claim) => [canaryBackendName(main.name, claim.backend), claim.backend.service]));
+  return [...services].map(([name, service]) => ({ name, service }));
 }
 
 /** The frontend sends no request to a canary backend that does not exist or has no servers. */
