@@ -72,7 +72,8 @@ async function costRow(): Promise<Row> {
   const limited = [api('shared', limit), api('local', { ...limit, 'rate-limit-shared': 'false' })];
   const fleet = await Fleet.start(2, [...objectsOf(pod.port), ...limited]);
   await delay(SETTLE_MS);
-  const cpuMs = async (): Promise<number> => (await usageOf(fleet.proxies.map(({ site }) => site.master.pid))).all.cpuMs;
+  const cpuMs = async (): Promise<number> =>
+    (await usageOf(fleet.proxies.map(({ site }) => site.master.pid))).all.cpuMs;
   const cpuMsOf = async (host: string): Promise<number> => {
     const before = await cpuMs();
     const sendInTurn = async (client: number): Promise<void> => {

@@ -12,7 +12,7 @@ export function typingErrors(value, schema, path = ''): { name: string; value }[
   return Object.entries(typeof value === 'object' ? value : {}).flatMap(([key, member]) => {
     const field = schema.properties?.[key];
     const inside = typingErrors(member, field ?? schema.additionalProperties ?? {}, `${path}/${key}`);
-    const { [key]: _, ...others } = value;
+    const others = Object.fromEntries(Object.entries(value).filter(([name]) => name !== key));
     const ofKey = field ? [] : [{ name: `${path}: ${key}`, value: { ...others, [withTypo(key)]: member } }];
     return [...ofKey, ...inside.map((one) => ({ ...one, value: { ...value, [key]: one.value } }))];
   });
