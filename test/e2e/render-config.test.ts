@@ -258,6 +258,9 @@ describe('a RenderConfig of a real kube-apiserver', () => {
   });
 
   it('that takes routes is held until the command in its status is run', async () => {
+    // The previous step has selected the templates of 0.1, which declare no traffic.
+    expect(apply(document(withComment('declared'))).code).toBe(0);
+    await until(() => published().includes('# declared'));
     const patch = JSON.stringify({ spec: { extraContext: { controller: 'example.com/other' } } });
     plane.mustKubectl(['patch', 'renderconfig', 'main', '-n', 'rendergate', '--type=merge', '-p', patch]);
     const { message } = await condition('Programmed', 'False');
