@@ -174,7 +174,7 @@ describe('a RenderConfig of a real kube-apiserver', () => {
     ).toBe(0);
     const { reason, message } = await condition('Programmed', 'False');
     expect(reason).toBe('Refused');
-    expect(message).toMatch(/would (lose routes|not be served any more): .*\ningresses shop\/.*no good/);
+    expect(message).toMatch(/would not be served any more: .*\ningresses shop\/.*no good/);
     expect(message).toContain(`effect: generation ${inUse} stays in use`);
     expect(get()).toContain('would not be served any more');
     expect((await ready()).status).toBe(200);

@@ -46,7 +46,9 @@ type Attempt = keyof typeof ABORT_CAUSES;
 
 /**
  * Keeps one iteration in use and replaces it with the newest candidate, once that has passed a cold render and a check
- * beside it, and no object loses routes. Only one candidate is on trial at a time, and none while the iteration in use is cold. A newer candidate
+ * beside it, and no object loses routes.
+ *
+ * Only one candidate is on trial at a time, and none while the iteration in use is cold. A newer candidate
  * aborts the running trial, unless that is a first render which is making progress. A refused candidate leaves no state
  * behind. If the first candidate does not pass, the last accepted configuration is activated, and the candidate is
  * retried beside it like any change.

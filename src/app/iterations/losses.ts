@@ -1,8 +1,9 @@
 // What objects lose if one configuration replaces another (docs/guides/configure.md#a-change-that-loses-routes).
 import { setTimeout as delay } from 'node:timers/promises';
+import { newlyQuarantined } from '../../reconcile/newly-quarantined.js';
 import { refKey, refLabel } from '../../render/protocol/keys.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
-import type { RouteLoss, RouteLosses } from '../../render/protocol/traffic.js';
+import { NO_LOSSES, type RouteLoss, type RouteLosses } from '../../render/protocol/traffic.js';
 import type { Iteration } from './iteration.js';
 
 export interface Loss {
@@ -22,8 +23,6 @@ const LISTED = 3;
 const WATCH_DELAY_MS = 1_000;
 const POLL_MS = 100;
 
-const NO_LOSSES: RouteLosses = { losses: [], isComplete: true };
-
 /**
  * Undefined if `next` serves all that `old` does. Without `old`, any object in quarantine counts. Rejects if a render
  * thread is lost, or if the signal aborts.
@@ -36,8 +35,8 @@ export async function lossOf(
   onIncomplete: () => void,
 ): Promise<Loss | undefined> {
   const { losses, isComplete } = old === undefined ? NO_LOSSES : await lastingLosses(next, old, signal);
-  const known = new Set(old?.runtime.coordinator.quarantined.map(refKey));
-  const quarantined = next.runtime.coordinator.quarantined.filter((entry) => !known.has(refKey(entry)));
+  const before = old?.runtime.coordinator.quarantined ?? [];
+  const quarantined = newlyQuarantined(next.runtime.coordinator.quarantined, before);
   // The reason for a quarantine comes last, so that it replaces its symptoms.
   const losers = [
     ...losses.map(({ object, route, summary }) => ({ object, cause: `${route}: ${summary}` })),

@@ -233,6 +233,8 @@ export interface RouteLosses {
   readonly isComplete: boolean;
 }
 
+export const NO_LOSSES: RouteLosses = { losses: [], isComplete: true };
+
 export interface TrafficApi {
   /** The impact of a review's change. */
   reviewImpact: [{ readonly render: number; readonly limit?: number }, ImpactReport];

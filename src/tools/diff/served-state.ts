@@ -1,5 +1,5 @@
 // The comparison of two renders by rendergate: of two trees in one engine, or of two configurations in two.
-import { refKey } from '../../render/protocol/keys.js';
+import { newlyQuarantined } from '../../reconcile/newly-quarantined.js';
 import type { QuarantineEntry } from '../../render/protocol/objects.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import type { ImpactReport, Restriction } from '../../render/protocol/traffic.js';
@@ -36,6 +36,5 @@ export async function changeSince(before: ServedState, engine: Engine): Promise<
   const restrictions = { before: before.restrictions, after: after.restrictions };
   const { impacts, isDeclared } = await host.request('impactSinceMark', { limit: ALL_IMPACTS, restrictions });
   const reload = reloadOf(before.files, after.files, config, await runtime.checker.probeVersion?.());
-  const known = new Set(before.quarantined.map(refKey));
-  return { impacts, isDeclared, reload, quarantined: after.quarantined.filter((entry) => !known.has(refKey(entry))) };
+  return { impacts, isDeclared, reload, quarantined: newlyQuarantined(after.quarantined, before.quarantined) };
 }

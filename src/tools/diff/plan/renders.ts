@@ -1,6 +1,6 @@
 // Renders the objects with each configuration in turn, and compares the results as the servers and `diff` do.
 import { withSuspectSettings } from '../../../config/settings/suspect-settings.js';
-import type { RouteLosses } from '../../../render/protocol/traffic.js';
+import { NO_LOSSES, type RouteLosses } from '../../../render/protocol/traffic.js';
 import { UsageError } from '../../../util/usage-error.js';
 import { readOnlyInputs, URLS_NOT_FETCHED } from '../../live/read-only-inputs.js';
 import type { Engine } from '../../offline/engine.js';
@@ -16,8 +16,6 @@ export type Rendered = (
   readonly assumed: readonly string[];
   readonly notChecked: readonly string[];
 };
-
-const NO_LOSSES: RouteLosses = { losses: [], isComplete: true };
 
 /** Throws UsageError if there is no verdict. */
 export async function renderBoth(inputs: PlanInputs, isUnchanged: boolean): Promise<Rendered> {
