@@ -901,7 +901,7 @@ spec:
       effects: [recordEvent, declareTraffic]
     ingress-log-names:
       sources: [ingresses]
-      whenAnySetting: [jsonAccessLog, routeMetrics, tracing]
+      whenAnySetting: [jsonAccessLog, routeMetrics, routeStatuses, ingressNginxMetrics, tracing]
       group: log-names
       kind: map
       templateFile: logs/names.eta
@@ -909,11 +909,18 @@ spec:
     route-log-names:
       sources: [httproutes, grpcroutes, tlsroutes, tcproutes]
       requires: [gatewayclasses, gateways]
-      whenAnySetting: [jsonAccessLog, routeMetrics, tracing]
+      whenAnySetting: [jsonAccessLog, routeMetrics, routeStatuses, ingressNginxMetrics, tracing]
       group: log-names
       kind: map
       templateFile: logs/names.eta
       consumes: [routes]
+    certificate-expiries:
+      sources: [secrets]
+      whenAnySetting: [ingressNginxMetrics]
+      group: log-names
+      kind: map
+      templateFile: logs/certificates.eta
+      consumes: [routing]
 
   outputs:
     haproxy.cfg: { kind: haproxy, templateFile: proxy/haproxy.cfg.eta }
@@ -930,7 +937,10 @@ spec:
     reserved-wildcards.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-wildcards') %>" }
     host-delegates.yaml: { kind: resources, whenAnySetting: [hostOwnership], template: "<%~ group('host-delegates') %>" }
     zones.map: { kind: map, whenAnySetting: [zoneAwareRouting], templateFile: features/zones/zones.map.eta }
-    log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics, tracing], templateFile: logs/names.map.eta }
+    log-names.map:
+      kind: map
+      whenAnySetting: [jsonAccessLog, routeMetrics, routeStatuses, ingressNginxMetrics, tracing]
+      templateFile: logs/names.map.eta
     tracing.json: { kind: text, whenAnySetting: [tracing], templateFile: logs/tracing.json.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/tls/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
@@ -1265,12 +1275,20 @@ spec:
         type: boolean
         default: false
       latencySamplePercent:
-        description: The share of the requests that the latency histogram observes. `0` turns the histogram off.
+        description: The share of the requests that the latency histograms observe. `0` turns them off. With `routeStatuses` or `ingressNginxMetrics` they observe all.
         x-needs: routeMetrics
         type: integer
         minimum: 0
         maximum: 100
         default: 10
+      routeStatuses:
+        description: Exports the route metrics, and [the exact status](metrics.md#exact-statuses) of every request.
+        type: boolean
+        default: false
+      ingressNginxMetrics:
+        description: Exports the route metrics, and [the main series of ingress-nginx](../guides/ingress-nginx-metrics.md) under their names.
+        type: boolean
+        default: false
       tracing:
         type: object
         default: {}
@@ -1652,6 +1670,8 @@ spec:
     jsonAccessLog: false
     routeMetrics: false
     latencySamplePercent: 10
+    routeStatuses: false
+    ingressNginxMetrics: false
     tracing: {}
     requestId: { enabled: false, header: X-Request-ID, inResponse: false }
     nameservers: []

@@ -53,7 +53,10 @@ export const FROZEN_SETTINGS: readonly string[] = [
 ];
 
 /** Newer settings that release 0.1 can ignore without opening access. The chart derives the last two from other values. */
-export const IGNORABLE_SETTINGS = ['routeMetrics', 'latencySamplePercent', 'tracing', 'tcpServices', 'ipFamiliesFrom'];
+export const IGNORABLE_SETTINGS = [
+  ...['routeMetrics', 'routeStatuses', 'ingressNginxMetrics', 'latencySamplePercent', 'tracing'],
+  ...['tcpServices', 'ipFamiliesFrom'],
+];
 
 /** Newer settings that protect nothing, so a configuration of release 0.1 may implement them in its own templates. */
 export const UNPROTECTIVE_SETTINGS: readonly string[] = [
@@ -146,16 +149,26 @@ export function routeParts(route: string): string[] {
   return route.split('/');
 }
 
+/** A line of that map with the metrics for which HAProxy reports every request, separated by commas. */
+export const EXACT_SERIES = /^\/series (\S+)$/m;
+
+/** A line of that map with a canary's backend, and what ingress-nginx calls it. */
+export const CANARY_NAME = /^([^#/\s]+)\/canary (\S+)$/gm;
+
+/** A line of that map with the namespace and name of a Secret, a host in its certificate, and its expiry in seconds. */
+export const CERTIFICATE_EXPIRY = /^\/expiry\/([^/\s]+)\/([^/\s]+)\/(\S+) (\d+)$/gm;
+
 /** A line of that map while tracing is on: a backend, and the site, type and percent-encoded text of one of its paths. */
 export const INGRESS_PATH = /^([^#/\s]+)\/path\/\d+ ([^|\s]+)\|(\w+)\|(\S+)$/gm;
 
 /** An RFC 5424 message with the structured data of a sampled request. The client's text comes after it. */
-export const LATENCY_SAMPLE = /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" status="(-?\d+)" ms="(\d+)"\]/;
+export const REQUEST_REPORT =
+  /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" status="(-?\d+)" ms="(\d+)"(?: steps="([^"]+)" server="([^"]+)" site="([^"]*)")?\]/;
 
 /** The JSON file with the `endpoint` and any `serviceName` of spans. It exists only while tracing is on. */
 export const TRACING_FILE = 'tracing.json';
 
-/** Like `LATENCY_SAMPLE`, for a span. Its value has the `SPAN_FIELDS`, separated by commas. */
+/** Like `REQUEST_REPORT`, for a span. Its value has the `SPAN_FIELDS`, separated by commas. */
 export const SPAN_SAMPLE = /^<\d+>1(?: \S+){5} (?:\[latency [^\]]*\])?\[span v="([\da-f]{32},[^"]*)"\]/;
 
 /** `start` is in microseconds. The method, the host and the path are hexadecimal. */
@@ -190,6 +203,9 @@ export function endpointOfServer(server: string): string {
 
 /** The name of a backup server that can lead to Pods which the backend does not list. */
 export const LAST_RESORT = /^last-resort_/;
+
+/** The name of a canary's last resort, if that leads to the main Service. */
+export const MAIN_LAST_RESORT = /^last-resort_main_/;
 
 export function lastResortName(address: string): string {
   return `last-resort_${address.replace(/[[\]]/g, '')}`;

@@ -164,7 +164,15 @@ describe('an explicit release', () => {
 describe('a setting that release 0.1 does not have', () => {
   const frozen = (extraContext, parts = {}) => load({ extends: 'shipped-0.1', extraContext, ...parts });
   const defaults = load({}).extraContext;
-  const warned = ['routeMetrics', 'latencySamplePercent', 'tracing', 'tcpServices', 'ipFamiliesFrom'];
+  const warned = [
+    'routeMetrics',
+    'routeStatuses',
+    'ingressNginxMetrics',
+    'latencySamplePercent',
+    'tracing',
+    'tcpServices',
+    'ipFamiliesFrom',
+  ];
   const newer = Object.keys(defaults).filter((key) => !FROZEN_SETTINGS.includes(key));
 
   it.each(newer.filter((key) => !warned.includes(key)))('is refused by name: %s', (key) => {

@@ -3,11 +3,14 @@ import { Registry } from 'prom-client';
 import type * as Metrics from '../../deploy/haproxy/logs/metrics.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { checkedSettings } from '../support/checked-settings.js';
-import { latencySamples } from '../../src/dataplane/route-metrics/latency-samples.js';
+import { ExactCounts, REPORT_DELAY_MS } from '../../src/dataplane/route-metrics/exact-counts.js';
+import { MAX_COMBINATIONS } from '../../src/dataplane/route-metrics/ingress-nginx-series.js';
+import { parseReport } from '../../src/dataplane/route-metrics/request-reports.js';
 import { readMessages } from '../../src/dataplane/route-metrics/ring-messages.js';
 import { exposition } from '../../src/server/exposition.js';
 import { RouteSeries } from '../../src/dataplane/route-metrics/route-series.js';
 
+const refresh = (): Promise<void> => Promise.resolve();
 const frame = (data: string, rest = 'GET /'): string => {
   const message = `<134>1 2026-03-02T09:15:04+00:00 - haproxy 8 - ${data} ${rest}`;
   return `${message.length} ${message}`;
@@ -15,7 +18,7 @@ const frame = (data: string, rest = 'GET /'): string => {
 const sample = (backend: string, status: number, ms: number): string =>
   `[latency backend="${backend}" status="${status}" ms="${ms}"]`;
 
-it('reads samples wherever the stream is cut, and skips notices, WebSockets and forged text', () => {
+it('reads samples wherever the stream is cut, and skips notices and forged text', () => {
   const forged = `x\n${frame(sample('victim', 200, 1))}`;
   const stream = [
     frame(sample('a', 200, 12), forged),
@@ -26,19 +29,19 @@ it('reads samples wherever the stream is cut, and skips notices, WebSockets and 
   for (let cut = 0; cut < stream.length; cut++) {
     const found: unknown[] = [];
     const read = (text: string): string | undefined =>
-      readMessages(
-        text,
-        latencySamples((...one) => found.push(one.join(' '))),
-      );
+      readMessages(text, (message) => {
+        const report = parseReport(message);
+        if (report) found.push(`${report.backend} ${report.total}`);
+      });
     expect(read(`${read(stream.slice(0, cut))}${stream.slice(cut)}`)).toBe('');
-    expect(found).toEqual(['a 0.012', 'c 0']);
+    expect(found).toEqual(['a 0.012', 'b 0.009', 'c 0']);
   }
   expect(readMessages('GET / HTTP/1.1', () => undefined)).toBeUndefined();
 });
 
 it('leaves room for other namespaces, and sums the routes that do not fit', async () => {
   const registry = new Registry();
-  const series = new RouteSeries(registry, () => Promise.resolve(), 8);
+  const series = new RouteSeries({ registry, refresh }, 8);
   const routes = (namespace: string, length: number): string[] =>
     Array.from({ length }, (_, at) => `${namespace}/Ingress/r${at}/${namespace}/web`);
   const counted = async (): Promise<string[]> =>
@@ -58,10 +61,10 @@ it('leaves room for other namespaces, and sums the routes that do not fit', asyn
 
 it('writes a large scrape in small pieces, with the same lines', async () => {
   const registry = new Registry();
-  const series = new RouteSeries(registry, () => Promise.resolve());
+  const series = new RouteSeries({ registry, refresh });
   for (let at = 0; at < 200; at++) {
     series.count(`shop/Ingress/r${at}/shop/web`, [0, at]);
-    series.observe(`shop/Ingress/r${at}/shop/web`, at);
+    series.observe(`shop/Ingress/r${at}/shop/web`, { status: 200, total: at, firstByte: 0 });
   }
   const pieces: string[] = [];
   for await (const piece of exposition(registry)) pieces.push(piece);
@@ -69,7 +72,59 @@ it('writes a large scrape in small pieces, with the same lines', async () => {
   expect(Math.max(...pieces.map((piece) => piece.split('\n').length))).toBeLessThan(600);
 });
 
+function exactCounts() {
+  const registry = new Registry();
+  const names = { series: new Set(['statuses', 'ingress-nginx']), certificates: [] };
+  const counts = new ExactCounts({ registry, refresh }, names);
+  const to = (namespace: string) => ({ route: `${namespace}/Ingress/web/${namespace}/web`, isIngress: true });
+  const report = (namespace: string, status: number, site = 'a.test'): void => {
+    const times = { total: 0.1, firstByte: 0.1, upstream: 0.1 };
+    counts.report(to(namespace), { backend: '', server: '', status, site, isFromApplication: true, ...times });
+  };
+  const samples = async (name: string) => {
+    const metric = await registry.getSingleMetric(name)?.get();
+    return metric?.values as unknown as { sharedLabels: Record<string, string>; value: number }[];
+  };
+  return { counts, to, report, samples };
+}
+
+it.each(['rendergate_route_responses_total', 'nginx_ingress_controller_requests'])(
+  '%s counts a request whose report is lost under its class, and one whose report is late only once',
+  async (name) => {
+    const { counts, to, report, samples } = exactCounts();
+    report('shop', 404);
+    counts.count(to('shop'), [0, 0, 0, 5, 0, 0]);
+    counts.settle(0);
+    counts.settle(1);
+    report('shop', 429);
+    counts.settle(REPORT_DELAY_MS);
+    counts.settle(2 * REPORT_DELAY_MS);
+
+    const found = (await samples(name)).map(({ sharedLabels, value }) => `${sharedLabels['status']} ${value}`);
+    expect(found).toEqual(['404 1', '429 1', '4xx 3']);
+  },
+);
+
+it('keeps the totals of an application that sends every status, and room for its neighbour', async () => {
+  const { report, samples } = exactCounts();
+  for (let host = 0; host < 10; host++) {
+    for (let status = 200; status < 1000; status++) report('noisy', status, `${host}.test`);
+  }
+  report('quiet', 404);
+
+  const all = await samples('nginx_ingress_controller_requests');
+  expect(all.length).toBeLessThan(MAX_COMBINATIONS / 2 + 10);
+  expect(all.reduce((sum, { value }) => sum + value, 0)).toBe(8001);
+  expect(all.map(({ sharedLabels }) => sharedLabels)).toContainEqual(
+    expect.objectContaining({ namespace: 'quiet', ingress: 'web', status: '404' }),
+  );
+});
+
 it.each<[object, string]>([
+  [
+    { routeStatuses: true, latencySamplePercent: 0, defaults: { option: 'logasap' } },
+    'turn off extraContext.routeStatuses',
+  ],
   [{ routeMetrics: 'yes' }, 'routeMetrics is "yes"; set true or false'],
   [{ latencySamplePercent: 0.5 }, 'set a whole number from 0 to 100'],
   [{ defaults: { 'option dontlog-normal': true } }, 'defaults["option dontlog-normal"] keeps requests'],

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { expect, it, jest } from '@jest/globals';
@@ -5,18 +6,24 @@ import { Registry } from 'prom-client';
 import { unsafeLines } from '../../src/check/check-guard.js';
 import { RouteMetrics } from '../../src/dataplane/route-metrics/route-metrics.js';
 import { closeAtEnd } from '../support/cleanup.js';
+import { issue } from './tls-objects.js';
+import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from './gateway-objects.js';
 import { renderCluster } from './gateway-support.js';
 import { LiveSite, type Output } from './live-site.js';
-import { ingress, ingressClass, rule, service } from '../support/objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { send } from './site.js';
 
 const ON = { routeMetrics: true, latencySamplePercent: 100 };
+const EXACT = { routeStatuses: true, ingressNginxMetrics: true };
+const NGINX_REQUESTS = 'nginx_ingress_controller_requests';
 const held: ServerResponse[] = [];
 const pod = createServer(({ url }, response) => {
   if (url === '/hold') held.push(response);
+  else if (url === '/stream') response.write('a', () => setTimeout(() => response.end(), 1000));
+  else if (url?.startsWith('/status/')) response.writeHead(Number(url.slice(8))).end();
   else setTimeout(() => response.end(), url === '/slow' ? 300 : 0);
 });
 
@@ -41,9 +48,10 @@ async function requests(times: number, name: string, path = '/', port = site.por
 /** The sum of the samples of a metric that have all these labels. */
 async function total(metric: string, labels: object, registry = site.registry): Promise<number> {
   const wanted = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
+  const name = metric.startsWith('nginx_') ? metric : `rendergate_route_${metric}`;
   return (await registry.metrics())
     .split('\n')
-    .filter((line) => line.startsWith(`rendergate_route_${metric}{`) && wanted.every((one) => line.includes(one)))
+    .filter((line) => line.startsWith(`${name}{`) && wanted.every((one) => line.includes(one)))
     .reduce((sum, line) => sum + Number(line.split(' ')[1]), 0);
 }
 
@@ -96,6 +104,18 @@ it('observes their durations, which no client can forge', async () => {
   await expectTotal('request_seconds_count', { object_name: 'front' }, 4);
   await expectTotal('request_seconds_count', { object_name: 'broken' }, 2);
   expect(await total('request_seconds_sum', { object_name: 'front' })).toBeGreaterThan(0.29);
+  expect(await total('first_byte_seconds_sum', { object_name: 'front' })).toBeGreaterThan(0.29);
+  expect(await site.registry.metrics()).not.toMatch(/^(nginx_|rendergate_route_responses)/m);
+});
+
+it('tells a slow application from a long stream', async () => {
+  await requests(1, 'api', '/stream', site.ports.gateway);
+
+  await expectTotal('first_byte_seconds_count', { object_name: 'api' }, 5);
+  const [firstBytes, whole] = ['first_byte', 'request'].map((name) =>
+    total(`${name}_seconds_sum`, { object_name: 'api' }),
+  );
+  expect((await whole) - (await firstBytes)).toBeGreaterThan(0.5);
 });
 
 it('loses no request in reloads, including one that an old worker finishes', async () => {
@@ -169,7 +189,7 @@ it("counts and logs a canary's requests under its own Service", async () => {
   const rules = [rule('split.test', ['Prefix', '/', 'next'])];
   const canary = ingress('shop', 'split-canary', { rules }, { canary: 'true', 'canary-by-header': 'X-Canary' });
   const rollout = [...service('shop', 'next', failing), web('split'), canary];
-  await site.deploy(await render({ ...ON, jsonAccessLog: true }, rollout));
+  await site.deploy(await render({ ...EXACT, jsonAccessLog: true }, rollout));
   await requests(2, 'split');
   await send({ host: 'split.test', headers: { 'x-canary': 'always' } }, site.ports.http);
 
@@ -180,11 +200,68 @@ it("counts and logs a canary's requests under its own Service", async () => {
   await expectTotal('requests_total', { object_name: 'split' }, 3);
   await expectTotal('request_seconds_count', next, 1);
   await expectTotal('request_seconds_count', stable, 2);
+  const forFlagger = { namespace: 'shop', ingress: 'split', service: 'web', host: 'split.test' };
+  await expectTotal(NGINX_REQUESTS, { ...forFlagger, canary: 'shop-next-80', status: '500' }, 1);
+  await expectTotal(NGINX_REQUESTS, { ...forFlagger, canary: '', status: '200' }, 2);
+  await expectTotal('nginx_ingress_controller_response_duration_seconds_count', { canary: 'shop-next-80' }, 1);
 
   const lines = (): string[] => site.master.printed().match(/^.*"name":"split".*$/gm) ?? [];
   await until(() => lines().length === 3, 20_000, 'all log lines');
   const logged = lines().map((line) => JSON.parse(line) as { service: string; status: number });
   expect(logged.map((line) => `${line.service} ${line.status}`).sort()).toEqual(['next 500', 'web 200', 'web 200']);
+});
+
+it('does not credit a dead canary with the answers of the main Service', async () => {
+  const rules = [rule('dead.test', ['Prefix', '/', 'gone'])];
+  const canary = ingress('shop', 'dead-canary', { rules }, { canary: 'true', 'canary-weight': '100' });
+  const [closedPort] = await freePorts(1);
+  await site.deploy(
+    await render({ ...EXACT, jsonAccessLog: true }, [...service('shop', 'gone', closedPort), web('dead'), canary]),
+  );
+  let served = 0;
+  await until(
+    async () => (await send({ host: 'dead.test' }, site.ports.http)).status === 200 && ++served === 5,
+    30_000,
+  );
+
+  await expectTotal('requests_total', { object_name: 'dead', service_name: 'web', code: '2xx' }, served);
+  await expectTotal('requests_total', { service_name: 'gone', code: '2xx' }, 0);
+  await expectTotal(NGINX_REQUESTS, { ingress: 'dead', canary: '', status: '200' }, served);
+  await expectTotal(NGINX_REQUESTS, { canary: 'shop-gone-80', status: '200' }, 0);
+});
+
+it('counts each status, and says whether the application or the proxy sent it', async () => {
+  const rules = [rule('closed.test', ['Prefix', '/', 'web'])];
+  const closed = ingress('shop', 'closed', { rules }, { 'allow-source-range': '192.0.2.0/24' });
+  await site.deploy(await render(EXACT, [web('coded'), closed]));
+  await requests(2, 'coded', '/status/404');
+  await requests(3, 'coded', '/status/429');
+  await requests(1, 'coded', '/status/403');
+  await requests(4, 'closed');
+  await requests(1, 'api', '/status/418', site.ports.gateway);
+
+  await expectTotal('responses_total', { object_name: 'coded', status: '404' }, 2);
+  await expectTotal('responses_total', { object_name: 'coded', status: '429' }, 3);
+  await expectTotal('responses_total', { status: '403', answered_by: 'application' }, 1);
+  await expectTotal('responses_total', { object_name: 'closed', status: '403', answered_by: 'proxy' }, 4);
+  await expectTotal('responses_total', { object_kind: 'HTTPRoute', status: '418' }, 1);
+  await expectTotal(NGINX_REQUESTS, { status: '418' }, 0);
+  await expectTotal('nginx_ingress_controller_request_duration_seconds_count', { ingress: 'closed' }, 4);
+  await expectTotal('nginx_ingress_controller_response_duration_seconds_count', { ingress: 'closed' }, 0);
+  await expectTotal('nginx_ingress_controller_response_duration_seconds_count', { ingress: 'coded' }, 6);
+});
+
+it('exports the expiry of each certificate in use, by host', async () => {
+  const pair = await issue('secure', ['secure.test']);
+  const [used, unused] = ['shop/used', 'shop/unused'].map((title) => tlsSecret(title, pair));
+  const rules = [rule('secure.test', ['Prefix', '/', 'web'])];
+  const secure = ingress('shop', 'secure', { rules, tls: [{ hosts: ['secure.test'], secretName: 'used' }] });
+  await site.deploy(await render(EXACT, [used, unused, secure]));
+
+  const { validTo } = new X509Certificate(pair.cert);
+  const labels = { namespace: 'shop', secret_name: 'used', host: 'secure.test' };
+  await expectTotal('nginx_ingress_controller_ssl_expire_time_seconds', labels, Date.parse(validTo) / 1000);
+  expect(await site.registry.metrics()).not.toContain('unused');
 });
 
 it('samples the given share, also with the JSON log', async () => {
@@ -193,6 +270,7 @@ it('samples the given share, also with the JSON log', async () => {
 
   await expectTotal('requests_total', { object_name: 'sampled' }, 202);
   await expectTotal('request_seconds_count', { object_name: 'sampled' }, 20);
+  expect(await site.registry.metrics()).not.toMatch(/^(nginx_|rendergate_route_responses)/m);
   await until(() => site.master.printed().match(/"name":"sampled"/g)?.length === 202, 20_000, 'all log lines');
 });
 

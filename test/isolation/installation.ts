@@ -89,7 +89,12 @@ export class Installation {
       gateway: { bindAddresses: [proxy], podPorts: GATEWAY_PORTS, service: { selector: { app: 'haproxy' } } },
       nameservers: [`127.0.0.1:${dns.port}`],
       nbthread: 1,
-      ...(this.options.telemetry === true && { tracing, jsonAccessLog: true, routeMetrics: true }),
+      ...(this.options.telemetry === true && {
+        tracing,
+        jsonAccessLog: true,
+        routeStatuses: true,
+        ingressNginxMetrics: true,
+      }),
       ...settings,
       bind: {
         http: [`${proxy}:${PORTS.http}`],

@@ -205,8 +205,8 @@ it.each([
   const setting = settings.find(({ name }) => name.includes('metrics'));
   const isOn = status === 'translated';
   expect(setting?.status).toBe(status);
-  expect(values.extraContext).toEqual(isOn ? { ...DEFAULTS, routeMetrics: true } : DEFAULTS);
-  expect(/other names.*metrics\.md#route-metrics/.test(setting?.message ?? '')).toBe(isOn);
+  expect(values.extraContext).toEqual(isOn ? { ...DEFAULTS, routeMetrics: true, ingressNginxMetrics: true } : DEFAULTS);
+  expect(/keep their names.*ingress-nginx-metrics\.md/.test(setting?.message ?? '')).toBe(isOn);
 });
 
 it.each<[string | object[], RegExp]>([

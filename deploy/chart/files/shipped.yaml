@@ -1251,6 +1251,8 @@ spec:
       whenAnySetting:
         - jsonAccessLog
         - routeMetrics
+        - routeStatuses
+        - ingressNginxMetrics
         - tracing
       group: log-names
       kind: map
@@ -1268,11 +1270,22 @@ spec:
       whenAnySetting:
         - jsonAccessLog
         - routeMetrics
+        - routeStatuses
+        - ingressNginxMetrics
         - tracing
       group: log-names
       kind: map
       consumes:
         - routes
+    certificate-expiries:
+      sources:
+        - secrets
+      whenAnySetting:
+        - ingressNginxMetrics
+      group: log-names
+      kind: map
+      consumes:
+        - routing
   outputs:
     haproxy.cfg:
       kind: haproxy
@@ -1321,6 +1334,8 @@ spec:
       whenAnySetting:
         - jsonAccessLog
         - routeMetrics
+        - routeStatuses
+        - ingressNginxMetrics
         - tracing
     tracing.json:
       kind: text
@@ -1465,6 +1480,8 @@ spec:
     jsonAccessLog: false
     routeMetrics: false
     latencySamplePercent: 10
+    routeStatuses: false
+    ingressNginxMetrics: false
     tracing: {}
     requestId:
       enabled: false
@@ -1561,6 +1578,8 @@ settings:
     - extraContext.jsonAccessLog
     - extraContext.routeMetrics
     - extraContext.latencySamplePercent
+    - extraContext.routeStatuses
+    - extraContext.ingressNginxMetrics
     - extraContext.tracing
     - extraContext.tracing.endpoint
     - extraContext.tracing.samplePercent
@@ -1655,6 +1674,8 @@ settings:
     - jsonAccessLog
     - routeMetrics
     - latencySamplePercent
+    - routeStatuses
+    - ingressNginxMetrics
     - tracing
     - requestId
     - nameservers
@@ -1817,6 +1838,8 @@ settings:
       jsonAccessLog: {}
       routeMetrics: {}
       latencySamplePercent: {}
+      routeStatuses: {}
+      ingressNginxMetrics: {}
       tracing:
         isClosed: true
         fields:

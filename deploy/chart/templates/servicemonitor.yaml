@@ -37,7 +37,12 @@ spec:
   endpoints:
     - { port: health, path: /metrics, interval: {{ .Values.serviceMonitor.interval }} }
     {{- if include "rendergate.hasProxy" . }}
-    - { port: follow, path: /metrics, interval: {{ .Values.serviceMonitor.interval }} }
+    - port: follow
+      path: /metrics
+      interval: {{ .Values.serviceMonitor.interval }}
+      # Prometheus renames the application's namespace in ingress-nginx's series. Queries expect it under either name.
+      metricRelabelings:
+        - { action: replace, sourceLabels: [exported_namespace], regex: (.+), targetLabel: namespace }
     - port: status
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}

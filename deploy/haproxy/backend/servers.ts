@@ -11,8 +11,10 @@ const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
 // EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
 export const MAX_SERVERS = 5000;
 const MAX_DRAINING = 20;
-/** src/config/shipped-contract.ts has it too. */
+/** src/config/shipped-contract.ts has these too. */
 export const LAST_RESORT_PREFIX = 'last-resort_';
+/** The answers of this server of a canary count as those of the main Service. */
+export const MAIN_LAST_RESORT_PREFIX = `${LAST_RESORT_PREFIX}main_`;
 
 /** The servers of a backend. Warns and returns none if its Service or port cannot be used. */
 export function serversOf(instance: Instance, target: Target, viaClusterIp = false): Server[] {

@@ -25,6 +25,8 @@ export interface DeclaredSettings {
   jsonAccessLog?: boolean;
   routeMetrics?: boolean;
   latencySamplePercent?: number;
+  routeStatuses?: boolean;
+  ingressNginxMetrics?: boolean;
   tracing?: {
     endpoint?: string;
     samplePercent?: number;
@@ -132,6 +134,8 @@ export const DEFAULTS = {
   jsonAccessLog: false,
   routeMetrics: false,
   latencySamplePercent: 10,
+  routeStatuses: false,
+  ingressNginxMetrics: false,
   tracing: { samplePercent: 1, propagateUnsampled: false },
   requestId: { enabled: false, header: 'X-Request-ID', inResponse: false },
   nameservers: [] as never[],

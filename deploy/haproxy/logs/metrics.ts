@@ -10,18 +10,28 @@ interface RouteMetrics {
   sample: string | undefined;
 }
 
+/** The metrics for which HAProxy reports every request. src/dataplane/route-metrics/exact-counts.ts reads these names. */
+export function exactSeries({ routeStatuses, ingressNginxMetrics }: ExtraContext): string[] {
+  return [...(routeStatuses ? ['statuses'] : []), ...(ingressNginxMetrics ? ['ingress-nginx'] : [])];
+}
+
 /** Undefined if the metrics are off. */
 export function routeMetrics(extraContext: ExtraContext): RouteMetrics | undefined {
   const { routeMetrics: isOn = false, latencySamplePercent: percent = DEFAULTS.latencySamplePercent } = extraContext;
-  if (!isOn) return undefined;
-  if (percent === 0) return { sample: undefined };
+  const isExact = exactSeries(extraContext).length > 0;
+  if (!isOn && !isExact) return undefined;
+  if (percent === 0 && !isExact) return { sample: undefined };
   const conflict = conflictingDefault(extraContext);
   if (conflict !== undefined) {
+    const alternative = isExact
+      ? 'turn off extraContext.routeStatuses and extraContext.ingressNginxMetrics'
+      : 'set extraContext.latencySamplePercent to 0';
     throw new Error(
-      `extraContext.defaults["${conflict}"] keeps requests or their durations from the latency histogram; ` +
-        'remove it, or set extraContext.latencySamplePercent to 0',
+      `extraContext.defaults["${conflict}"] keeps requests or their durations from the route metrics; ` +
+        `remove it, or ${alternative}`,
     );
   }
+  if (isExact) return { sample: '1:1' };
   const count = Math.round((percent * SAMPLE_WINDOW) / 100);
   const positions = Array.from({ length: count }, (_, at) => 1 + Math.floor((at * SAMPLE_WINDOW) / count));
   return { sample: `${positions.join()}:${SAMPLE_WINDOW}` };

@@ -18,6 +18,8 @@ interface Named {
   service?: ServiceName | undefined;
   /** The Services that a route names, but cannot use. */
   missing?: ServiceName[];
+  /** What ingress-nginx calls the upstream of a canary. */
+  canary?: string | undefined;
 }
 
 type ServiceName = { namespace: string; name: string };
@@ -31,10 +33,11 @@ export function logNames(instance: Instance): Map<string, string> {
   const isIngress = subject.alias === 'ingresses';
   const kind = isIngress ? 'Ingress' : routeKindOf(subject).kind;
   const entries = new Map<string, string>();
-  for (const { name, service, missing = [] } of isIngress ? ofIngress(instance) : ofRoute(instance)) {
+  for (const { name, service, missing = [], canary } of isIngress ? ofIngress(instance) : ofRoute(instance)) {
     const parts = [subject.namespace, kind, subject.name, ...(service ? [service.namespace, service.name] : [])];
     // This changes no valid name, and keeps any other from breaking the JSON.
     entries.set(name, parts.map((part) => identifier(part).slice(0, 253)).join('/'));
+    if (canary && extraContext.ingressNginxMetrics) entries.set(`${name}/canary`, identifier(canary));
     const named = service ? [service] : missing;
     if (extraContext.jsonAccessLog && named.some((one) => !resources.services.find(one.namespace, one.name)))
       entries.set(name + CAUSE_SUFFIX, 'service-missing');
@@ -48,12 +51,13 @@ function ofIngress(instance: Instance): Named[] {
   const { namespace } = instance.renderSubject;
   const withCanary = instance.extraContext.canaryBackends && hasCanary(instance, plan);
   const backends = plan.backends.flatMap((main, index) => [
-    main,
-    ...(withCanary ? canaryServices(instance, plan, index) : []),
+    { ...main, isCanary: false },
+    ...(withCanary ? canaryServices(instance, plan, index) : []).map((canary) => ({ ...canary, isCanary: true })),
   ]);
   return [
-    ...backends.map(({ name, service }) => ({
+    ...backends.map(({ name, service, port, isCanary }) => ({
       name,
+      canary: isCanary ? `${namespace}-${service}-${port}` : undefined,
       service: service === NO_SERVICE ? undefined : { namespace, name: service },
     })),
     ...hostRedirects(instance, plan).map(({ backend }) => ({ name: backend })),

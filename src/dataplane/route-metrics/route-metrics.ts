@@ -3,10 +3,12 @@ import type { Registry } from 'prom-client';
 import { SUFFIXES } from '../../config/shipped-contract.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { BackendNames } from './backend-names.js';
-import { latencySamples } from './latency-samples.js';
+import { ExactCounts } from './exact-counts.js';
+import { parseReport, type RequestReport } from './request-reports.js';
 import { receiveMessages } from './ring-messages.js';
 import { RouteSeries } from './route-series.js';
-import { type BackendCounters, WorkerConnection, type WorkerInfo } from './worker-connection.js';
+import { WorkerConnection, type WorkerInfo } from './worker-connection.js';
+import { WorkerCounts } from './worker-counts.js';
 
 const POLL_MS = 500;
 /** After this many polls without a worker, the metrics count as turned off. */
@@ -16,24 +18,25 @@ const MAX_UNNAMED = 1000;
 interface Worker {
   readonly connection: WorkerConnection;
   info: WorkerInfo;
-  counted: Map<string, BackendCounters>;
+  counts: WorkerCounts;
   /** Backends that were deleted since the last reading began. Its answer can still have their counters. */
   readonly deleted: Set<string>;
 }
 
 /**
- * Adds up the counters of a local HAProxy's workers by route, and receives its latency samples. It is idle unless the
+ * Adds up the counters of a local HAProxy's workers by route, and receives its reports of requests. It is idle unless the
  * configuration has a stats socket beside the master socket.
  */
 export class RouteMetrics {
   readonly #createdAt = performance.now();
   readonly #series: RouteSeries;
+  readonly #exact: ExactCounts;
   readonly #names: BackendNames;
   readonly #workers = new Map<string, Worker>();
   /** The last worker whose connection failed. It may be connected again. */
   #lost: Worker | undefined;
-  /** Samples that wait for the next poll, because their backend may be newer than the names. */
-  readonly #unnamed: [backend: string, seconds: number][] = [];
+  /** Reports that wait for the next poll, because their backend may be newer than the names. */
+  readonly #unnamed: RequestReport[] = [];
   #stopSamples: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
   #missedPolls = MAX_MISSED_POLLS;
@@ -48,7 +51,8 @@ export class RouteMetrics {
   ) {
     this.#names = new BackendNames(target.directory);
     const scrape = (): Promise<void> => (this.#scrape ??= this.#run(true).finally(() => (this.#scrape = undefined)));
-    this.#series = new RouteSeries(registry, scrape);
+    this.#series = new RouteSeries({ registry, refresh: scrape });
+    this.#exact = new ExactCounts({ registry, refresh: scrape }, this.#names);
   }
 
   /** Call it when a worker has started. */
@@ -61,7 +65,7 @@ export class RouteMetrics {
     for (const worker of this.#workers.values()) {
       if (worker.info.pid === workerPid) worker.deleted.add(name);
     }
-    if (this.#lost?.info.pid === workerPid) this.#lost.counted.delete(name);
+    if (this.#lost?.info.pid === workerPid) this.#lost.counts.forget(name);
   }
 
   close(): void {
@@ -74,6 +78,7 @@ export class RouteMetrics {
       clearTimeout(this.#timer);
       if (this.#isClosed) return this.#stop();
       await this.#update(isScrape);
+      if (isScrape) this.#exact.settle(performance.now());
       this.#missedPolls = this.#workers.size > 0 ? 0 : this.#missedPolls + 1;
       if (this.#missedPolls >= MAX_MISSED_POLLS) return this.#stop();
       this.#timer = setTimeout(() => this.poll(), POLL_MS).unref();
@@ -95,8 +100,8 @@ export class RouteMetrics {
   async #refreshNames(): Promise<boolean> {
     const unnamed = this.#unnamed.splice(0);
     const change = await this.#names.refresh();
-    if (change !== undefined) this.#series.retain(change.routes);
-    for (const [backend, seconds] of unnamed) this.#observe(backend, seconds);
+    if (change !== undefined) this.#retain(change.routes);
+    for (const report of unnamed) this.#observe(report);
     return change?.hasRenamed ?? false;
   }
 
@@ -106,10 +111,11 @@ export class RouteMetrics {
       const connection = await WorkerConnection.open(this.target.socket + SUFFIXES.statsSocket);
       const info = await connection.info();
       if (this.#workers.has(info.identity)) return void connection.close();
-      const worker: Worker = { connection, info, counted: new Map(), deleted: new Set() };
-      if (this.#lost?.info.identity === info.identity) worker.counted = this.#lost.counted;
+      const worker: Worker = { connection, info, counts: new WorkerCounts(), deleted: new Set() };
+      if (this.#lost?.info.identity === info.identity) worker.counts = this.#lost.counts;
       // An earlier process has exported the requests of an older worker. Prometheus would count them twice.
-      else if (info.uptimeMs > performance.now() - this.#createdAt) worker.counted = await connection.counters();
+      else if (info.uptimeMs > performance.now() - this.#createdAt)
+        worker.counts = new WorkerCounts(await connection.counters());
       this.#workers.set(info.identity, worker);
       return worker;
     } catch {
@@ -124,7 +130,7 @@ export class RouteMetrics {
       const { isStopping, connections } = (worker.info = await connection.info());
       const hasEnded = isStopping && connections === 0;
       this.#forgetDeleted(worker);
-      if (needsCounts || hasEnded || isStopping !== before.isStopping) this.#count(worker, await connection.counters());
+      if (needsCounts || hasEnded || isStopping !== before.isStopping) await this.#count(worker);
       if (!hasEnded) return;
     } catch {
       this.#forgetDeleted(worker);
@@ -134,33 +140,33 @@ export class RouteMetrics {
     this.#workers.delete(before.identity);
   }
 
-  #forgetDeleted({ counted, deleted }: Worker): void {
-    for (const name of deleted) counted.delete(name);
+  #forgetDeleted({ counts, deleted }: Worker): void {
+    for (const name of deleted) counts.forget(name);
     deleted.clear();
   }
 
-  #count(worker: Worker, backends: Map<string, BackendCounters>): void {
-    for (const [name, { id, responses }] of backends) {
-      const before = worker.counted.get(name);
-      const route = this.#names.routeOf(name);
-      const added = responses.map((count, at) => count - (before?.responses[at] ?? 0));
-      const isNew = before?.id !== id || added.some((count) => count < 0);
-      if (route !== undefined && (isNew || added.some(Boolean))) this.#series.count(route, isNew ? responses : added);
-    }
-    worker.counted = backends;
+  async #count({ connection, counts }: Worker): Promise<void> {
+    counts.update(await connection.counters(), this.#names, (destination, responses) => {
+      this.#series.count(destination.route, responses);
+      this.#exact.count(destination, responses);
+    });
   }
 
-  #observe(backend: string, seconds: number): boolean {
-    const route = this.#names.routeOf(backend);
-    if (route !== undefined) this.#series.observe(route, seconds);
-    return route !== undefined;
+  /** False if the backend has no name. */
+  #observe(report: RequestReport): boolean {
+    // As in HAProxy's counters, a response belongs to a server only if that has sent it.
+    const destination = this.#names.destinationOf(report.backend, report.isFromApplication ? report.server : '');
+    if (destination === undefined) return false;
+    this.#series.observe(destination.route, report);
+    this.#exact.report(destination, report);
+    return true;
   }
 
   async #receiveSamples(): Promise<(() => void) | undefined> {
-    const onMessage = latencySamples((backend, seconds) => {
-      if (!this.#observe(backend, seconds) && this.#unnamed.length < MAX_UNNAMED)
-        this.#unnamed.push([backend, seconds]);
-    });
+    const onMessage = (message: string): void => {
+      const report = parseReport(message);
+      if (report && !this.#observe(report) && this.#unnamed.length < MAX_UNNAMED) this.#unnamed.push(report);
+    };
     try {
       return await receiveMessages(this.target.socket + SUFFIXES.latencySocket, onMessage);
     } catch (error) {
@@ -174,6 +180,11 @@ export class RouteMetrics {
     this.#workers.clear();
     this.#stopSamples?.();
     this.#stopSamples = undefined;
-    this.#series.retain(new Set());
+    this.#retain(new Set());
+  }
+
+  #retain(routes: ReadonlySet<string>): void {
+    this.#series.retain(routes);
+    this.#exact.retain(routes);
   }
 }

@@ -1,92 +1,63 @@
-import { Counter, Histogram, type Registry } from 'prom-client';
-import { routeParts } from '../../config/shipped-contract.js';
+import type { RequestReport } from './request-reports.js';
+import { type Labels, OTHER, SeriesTable } from './series-table.js';
+import { add, HistogramColumns, registerTable, type Scraped } from './table-metrics.js';
 import { STATUS_CLASSES } from './worker-connection.js';
 
-const LABELS = ['object_namespace', 'object_kind', 'object_name', 'service_namespace', 'service_name'] as const;
-type Labels = Record<(typeof LABELS)[number], string>;
+const LABELS = ['object_namespace', 'object_kind', 'object_name', 'service_namespace', 'service_name'];
 
 /** The most combinations of an object and a Service that have series of their own. */
 export const MAX_ROUTES = 4000;
-/** No object can have this name. */
-const OTHER = '(other)';
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
+const CLASS_LABELS = STATUS_CLASSES.map((code) => ({ code }));
 
-/**
- * The metrics of each route. A route is NAMESPACE/KIND/NAME/SERVICE NAMESPACE/SERVICE, and gets series with its first
- * request. A namespace can hold only as many routes as remain free, so it cannot use up the room of the others.
- */
+const DURATION = new HistogramColumns(
+  { name: 'rendergate_route_request_seconds', help: 'Duration of a sample of those requests.', buckets: SECONDS },
+  STATUS_CLASSES.length,
+);
+const FIRST_BYTE = new HistogramColumns(
+  {
+    name: 'rendergate_route_first_byte_seconds',
+    help: 'Time until the response of a sample of those requests began.',
+    buckets: SECONDS,
+  },
+  DURATION.end,
+);
+
+export function routeLabels(parts: readonly string[], fits: boolean): Labels {
+  const values = fits ? parts : [parts[0], '', OTHER];
+  return Object.fromEntries(LABELS.map((name, at) => [name, values[at] ?? '']));
+}
+
+/** The status classes and the latencies of each route. A route gets series with its first request. */
 export class RouteSeries {
-  readonly #responses: Counter;
-  readonly #durations: Histogram;
-  /** The labels of each route with traffic. Those past the limit share the labels of their namespace. */
-  readonly #routes = new Map<string, Labels>();
-  readonly #namespaces = new Map<string, { own: number; all: number }>();
-  #free: number;
+  readonly #table: SeriesTable;
 
-  /** @param refresh Runs at each scrape. */
-  constructor(registry: Registry, refresh: () => Promise<void>, maxRoutes = MAX_ROUTES) {
-    this.#free = maxRoutes;
-    this.#responses = new Counter({
-      name: 'rendergate_route_requests_total',
-      help: 'Requests of each Ingress and route, by status class.',
-      labelNames: [...LABELS, 'code'],
-      registers: [registry],
-      collect: refresh,
-    });
-    this.#durations = new Histogram({
-      name: 'rendergate_route_request_seconds',
-      help: 'Duration of a sample of those requests.',
-      labelNames: LABELS,
-      buckets: SECONDS,
-      registers: [registry],
-      collect: refresh,
-    });
+  constructor(scraped: Scraped, maxRoutes = MAX_ROUTES) {
+    this.#table = new SeriesTable(FIRST_BYTE.end, maxRoutes);
+    const help = 'Requests of each Ingress and route, by status class.';
+    // It writes every class, so that rate() sees a route's first error.
+    registerTable(scraped, { name: 'rendergate_route_requests_total', help, type: 'counter' }, this.#table, (row) =>
+      CLASS_LABELS.map((code, at) => ({ labels: { ...row.labels, ...code }, value: row.numbers[at] ?? 0 })),
+    );
+    DURATION.register(scraped, this.#table);
+    FIRST_BYTE.register(scraped, this.#table);
   }
 
-  /** Writes every class, so that rate() sees a route's first error. */
+  /** @param responses By status class. */
   count(route: string, responses: readonly number[]): void {
-    const labels = this.#labelsOf(route);
-    STATUS_CLASSES.forEach((code, at) => this.#responses.inc({ ...labels, code }, responses[at] ?? 0));
+    const row = this.#table.rowOf(route, '', routeLabels);
+    responses.forEach((amount, at) => add(row, at, amount));
   }
 
-  observe(route: string, seconds: number): void {
-    this.#durations.observe(this.#labelsOf(route), seconds);
+  observe(route: string, { status, total, firstByte }: Pick<RequestReport, 'status' | 'total' | 'firstByte'>): void {
+    const row = this.#table.rowOf(route, '', routeLabels);
+    FIRST_BYTE.observe(row, firstByte);
+    // The duration of a WebSocket is no latency.
+    if (status !== 101) DURATION.observe(row, total);
   }
 
-  /** Deletes the series of all other routes. */
   retain(routes: ReadonlySet<string>): void {
-    for (const [route, labels] of this.#routes) {
-      const usage = this.#namespaces.get(labels.object_namespace);
-      if (routes.has(route) || usage === undefined) continue;
-      this.#routes.delete(route);
-      usage.all--;
-      if (labels.object_name !== OTHER) [usage.own, this.#free] = [usage.own - 1, this.#free + 1];
-      if (labels.object_name !== OTHER || usage.all === usage.own) this.#remove(labels);
-      if (usage.all === 0) this.#namespaces.delete(labels.object_namespace);
-    }
-  }
-
-  #labelsOf(route: string): Labels {
-    const known = this.#routes.get(route);
-    if (known !== undefined) return known;
-    // The copy keeps the labels from holding on to the whole text that the route was cut from.
-    const key = Buffer.from(route).toString();
-    const parts = routeParts(key);
-    const [namespace = ''] = parts;
-    const usage = this.#namespaces.get(namespace) ?? { own: 0, all: 0 };
-    this.#namespaces.set(namespace, usage);
-    const fits = usage.own < this.#free;
-    if (fits) [usage.own, this.#free] = [usage.own + 1, this.#free - 1];
-    usage.all++;
-    const values = fits ? parts : [namespace, '', OTHER];
-    const labels = Object.fromEntries(LABELS.map((name, at) => [name, values[at] ?? ''])) as Labels;
-    this.#routes.set(key, labels);
-    return labels;
-  }
-
-  #remove(labels: Labels): void {
-    for (const code of STATUS_CLASSES) this.#responses.remove({ ...labels, code });
-    this.#durations.remove(labels);
+    this.#table.retain(routes);
   }
 }

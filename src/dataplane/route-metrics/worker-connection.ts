@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { CANARY_BACKEND, MAIN_LAST_RESORT } from '../../config/shipped-contract.js';
 
 /** HAProxy's counters of responses, in the order of the columns `hrsp_*`. */
 export const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx', 'other'] as const;
@@ -15,7 +16,10 @@ export interface WorkerInfo {
   readonly poolBytes: number;
 }
 
-export interface BackendCounters {
+export interface Counters {
+  readonly backend: string;
+  /** Undefined for the counters of the whole backend. */
+  readonly server: string | undefined;
   /** Can change if the backend is deleted and added again. HAProxy reuses the highest id. */
   readonly id: string;
   /** By status class. */
@@ -63,17 +67,14 @@ export class WorkerConnection {
     };
   }
 
-  /** The HTTP backends that have sent a response, by name. */
-  async counters(): Promise<Map<string, BackendCounters>> {
-    const [header = '', ...rows] = (await this.ask('show stat -1 2 -1')).split('\n');
-    const [id = 0, first = 0] = ['iid', 'hrsp_1xx'].map((name) => header.split(',').indexOf(name));
-    const backends = new Map<string, BackendCounters>();
-    for (const row of rows) {
-      const columns = row.split(',', first + STATUS_CLASSES.length);
-      const responses = columns.slice(first).map(Number);
-      if (responses.some((count) => count > 0)) backends.set(columns[0] ?? '', { id: columns[id] ?? '', responses });
-    }
-    return backends;
+  /** The HTTP backends that have sent a response, after the servers through which a canary uses the main Service. */
+  async counters(): Promise<Map<string, Counters>> {
+    const backends = countersIn(await this.ask('show stat -1 2 -1'));
+    const canaries = backends.filter(({ backend }) => CANARY_BACKEND.test(backend));
+    const commands = canaries.map(({ backend }) => `show stat ${backend} 4 -1`);
+    const servers = commands.length > 0 ? countersIn(await this.askAll(commands)) : [];
+    const lastResorts = servers.filter(({ server = '' }) => MAIN_LAST_RESORT.test(server));
+    return new Map([...lastResorts, ...backends].map((one) => [`${one.backend}/${one.server ?? ''}`, one]));
   }
 
   close(): void {
@@ -105,4 +106,17 @@ export class WorkerConnection {
     this.#waiting?.resolve(this.#received.join(''));
     [this.#received, this.#tail] = [[], ''];
   }
+}
+
+/** The rows with a response in one or more answers to `show stat`. */
+function countersIn(answers: string): Counters[] {
+  const header = /# pxname,.*/.exec(answers)?.[0].split(',') ?? [];
+  const [id = 0, first = 0] = ['iid', 'hrsp_1xx'].map((name) => header.indexOf(name));
+  return answers.split('\n').flatMap((row) => {
+    const columns = row.split(',', first + STATUS_CLASSES.length);
+    const responses = columns.slice(first).map(Number);
+    if (!responses.some((count) => count > 0)) return [];
+    const [backend = '', server] = columns;
+    return [{ backend, server: server === 'BACKEND' ? undefined : server, id: columns[id] ?? '', responses }];
+  });
 }

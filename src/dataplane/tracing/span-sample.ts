@@ -36,7 +36,7 @@ export function namespaceOf({ backend }: SpanSample): string {
 
 /** Follows OpenTelemetry's conventions for HTTP server spans. */
 export function describeSpan(sample: SpanSample, names: BackendNames): SpanDescription {
-  const route = names.routeOf(sample.backend);
+  const route = names.destinationOf(sample.backend, sample.server)?.route;
   const [namespace, kind, name, serviceNamespace, service] = route === undefined ? [] : routeParts(route);
   const method = fromHex(sample.method) ?? '';
   const status = Number(sample.status) > 0 ? Number(sample.status) : undefined;

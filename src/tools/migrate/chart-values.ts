@@ -63,7 +63,9 @@ export class ChartValues {
     const settings = this.get(['extraContext']);
     if (!isRecord(settings)) return {};
     const directives = Object.entries(isRecord(settings['global']) ? settings['global'] : {});
-    const others = Object.fromEntries(Object.entries(settings).filter(([name]) => name !== 'routeMetrics'));
+    const others = Object.fromEntries(
+      Object.entries(settings).filter(([name]) => !['routeMetrics', 'ingressNginxMetrics'].includes(name)),
+    );
     return { ...others, global: Object.fromEntries(directives.filter(([name]) => !name.startsWith('ssl-'))) };
   }
 }

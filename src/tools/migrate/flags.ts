@@ -25,9 +25,10 @@ const enableMetrics: Translation = (value, values) => {
   if (isOn === undefined) return invalid('"true" or "false"');
   if (!isOn) return UNNEEDED;
   values.set(['extraContext', 'routeMetrics'], true);
+  values.set(['extraContext', 'ingressNginxMetrics'], true);
   const message =
-    'the series have other names and labels than nginx_ingress_controller_*; scrape the new Pods, and rewrite the ' +
-    'queries of dashboards, alerts, autoscalers and canary analysis (see docs/reference/metrics.md#route-metrics)';
+    'the request count, two durations and the certificate expiry keep their names, without the labels method, path ' +
+    'and controller_*; scrape the new Pods, and rewrite other queries (see docs/guides/ingress-nginx-metrics.md)';
   return { status: 'translated', message };
 };
 

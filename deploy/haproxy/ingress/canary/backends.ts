@@ -2,7 +2,7 @@
 // and HAProxy balances within the Service that the frontend has chosen (features/canary/frontend-canary.eta).
 import { identifier, sha256 } from 'rendergate';
 import type { Backend, Policy, Upstream } from '../../backend/model.js';
-import { lastResortOf } from '../../backend/servers.js';
+import { lastResortOf, MAIN_LAST_RESORT_PREFIX, serverAt } from '../../backend/servers.js';
 import { spellingsOf } from '../../backend/trusted-headers.js';
 import type { Rank } from '../../common/cells.js';
 import { namespaceOf, ownerOf, parseRank } from '../../common/claims.js';
@@ -45,12 +45,12 @@ export function canaryServices(
   reader: RouteReader,
   plan: IngressPlan,
   backend: number,
-): Pick<BackendRef, 'name' | 'service'>[] {
+): Pick<BackendRef, 'name' | 'service' | 'port'>[] {
   const main = plan.backends[backend];
   if (!main) return [];
   const claims = routesTo(reader, plan, backend).flatMap(({ key }) => canaryClaim(reader, plan.rank, key, main) ?? []);
-  const services = new Map(claims.map((claim) => [canaryBackendName(main.name, claim.backend), claim.backend.service]));
-  return [...services].map(([name, service]) => ({ name, service }));
+  const services = new Map(claims.map((claim) => [canaryBackendName(main.name, claim.backend), claim.backend]));
+  return [...services].map(([name, { service, port }]) => ({ name, service, port }));
 }
 
 /** The frontend sends no request to a canary backend that does not exist or has no servers. */
@@ -79,5 +79,7 @@ function isSetByAuthentication({ verifiedHeaders = [] }: Policy, header: string)
 /** While all of the canary's endpoints are ejected, its requests go to the main Service. */
 function withMainAsLastResort(canary: Upstream, main: Upstream | undefined): Upstream {
   const isAlike = main !== undefined && String(main.options) === String(canary.options);
-  return isAlike ? { ...canary, lastResort: lastResortOf(main) } : canary;
+  const address = isAlike ? lastResortOf(main)?.address : undefined;
+  if (address === undefined) return canary;
+  return { ...canary, lastResort: { name: MAIN_LAST_RESORT_PREFIX + serverAt(address).name, address } };
 }

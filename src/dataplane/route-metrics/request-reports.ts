@@ -1,0 +1,39 @@
+import { REQUEST_REPORT } from '../../config/shipped-contract.js';
+
+/** What HAProxy logs about a finished request. The times are in seconds. */
+export interface RequestReport {
+  readonly backend: string;
+  readonly server: string;
+  /** -1 if the client left before a response. */
+  readonly status: number;
+  /** The host as a rule names it, which can be a wildcard. */
+  readonly site: string;
+  /** From the request's first byte to the response's last. */
+  readonly total: number;
+  /** From the request's first byte to the response's headers, or to the end if the application sent none. */
+  readonly firstByte: number;
+  /** From the attempt to connect to the response's last byte. Undefined if the proxy did not try the application. */
+  readonly upstream: number | undefined;
+  readonly isFromApplication: boolean;
+}
+
+/** Undefined for any other ring message. */
+export function parseReport(message: string): RequestReport | undefined {
+  const match = REQUEST_REPORT.exec(message);
+  if (match === null) return undefined;
+  const [, backend = '', status, totalMs, steps = '', server = '', site = ''] = match;
+  // HAProxy logs -1 for a step that did not complete. Templates of release 0.5 log no steps.
+  const [request = -1, queue = -1, connect = -1, response = -1] = steps === '' ? [] : steps.split(',').map(Number);
+  const total = Number(totalMs);
+  const isFromApplication = response >= 0;
+  return {
+    backend,
+    server,
+    status: Number(status),
+    site,
+    total: total / 1000,
+    firstByte: (isFromApplication ? request + queue + connect + response : total) / 1000,
+    upstream: queue >= 0 ? Math.max(total - request - queue, 0) / 1000 : undefined,
+    isFromApplication,
+  };
+}
