@@ -22,6 +22,7 @@ import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 import { runWrk } from './wrk.js';
 
 const ROUNDS = 5;
+const EXACT_METRICS = { routeStatuses: true, ingressNginxMetrics: true };
 const ACTIVE_HOSTS = 30;
 const IDLE_MS = 10_000;
 const DEFAULTS = 'defaults\n  mode http\n  timeout connect 5s\n  timeout client 60s\n  timeout server 60s\n';
@@ -86,6 +87,12 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
         medianRatio(rates.metrics, rates.ingress),
         'x',
         `${both(rates.metrics, rates.ingress)}; ${size} plain Ingresses with routeMetrics and its collector, and without`,
+      ),
+      reported(
+        'throughput-with-exact-metrics',
+        medianRatio(rates.exactMetrics, rates.ingress),
+        'x',
+        `${both(rates.exactMetrics, rates.ingress)}; the same with routeStatuses and ingressNginxMetrics`,
       ),
     ];
   } finally {
@@ -153,6 +160,7 @@ function loads(size: number): Record<LoadName, Load> {
     large: lastHosts(rendered(cluster(size).map(withAnnotationMix)), size),
     ingress: lastHosts(rendered(cluster(size)), size),
     metrics: { ...lastHosts(rendered(cluster(size), { routeMetrics: true }), size), hasMetrics: true },
+    exactMetrics: { ...lastHosts(rendered(cluster(size), EXACT_METRICS), size), hasMetrics: true },
     route: { ...gateway, applications: plainRoutes.slice(-ACTIVE_HOSTS) },
     header: { ...gateway, applications: [lastHeaderMatch(output)], isCanary: true },
     fewHeaders: {

@@ -32,7 +32,8 @@ function run(command, args) {
 function isInstalled([path, { version, optional }]) {
   if (path === '' || optional) return true;
   const manifest = `${root}${path}/package.json`;
-  return existsSync(manifest) && JSON.parse(readFileSync(manifest, 'utf8')).version === version;
+  // A package can write "v" before its version, which the lock file leaves out.
+  return existsSync(manifest) && JSON.parse(readFileSync(manifest, 'utf8')).version.replace(/^v/, '') === version;
 }
 
 const { packages } = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8'));

@@ -54,6 +54,7 @@ const THROUGHPUT_ROWS = [
   'throughput-header-3000-to-30',
   'throughput-3000-to-30',
   'throughput-with-route-metrics',
+  'throughput-with-exact-metrics',
 ];
 
 const TRACING_ROWS = ['tracing-throughput', 'tracing-off-lines'];

@@ -349,7 +349,7 @@ prometheusRule:
   labels: {}
 
 dashboard:
-  # Creates a ConfigMap with the Grafana dashboard. See Monitoring (docs/guides/monitoring.md).
+  # Creates a ConfigMap with the Grafana dashboards. See Monitoring (docs/guides/monitoring.md).
   enabled: false
   # Labels of that object.
   labels: { grafana_dashboard: "1" }

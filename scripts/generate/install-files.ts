@@ -6,6 +6,8 @@ import { jsonSchemaOf } from '../../src/install/default-values.js';
 import { printInstallation, printRemoval } from '../../src/install/print.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
 import { installData, shippedData } from './chart-data.js';
+import { operationsDashboard } from './dashboards/operations.js';
+import { trafficDashboard } from './dashboards/traffic.js';
 import { withSettings } from './settings-chart.js';
 import { valuesFile } from './values-file.js';
 
@@ -21,6 +23,8 @@ export function generatedFiles(): Record<string, string> {
     'deploy/chart/values.yaml': HEADER + valuesFile(schema),
     'deploy/chart/values.schema.json': `${JSON.stringify(withSettings(schema, shippedSettings()), undefined, 2)}\n`,
     'deploy/chart/crds/renderconfigs.yaml': generated(renderConfigDefinition()),
+    'deploy/chart/files/dashboard.json': operationsDashboard(),
+    'deploy/chart/files/traffic-dashboard.json': trafficDashboard(),
     // A chart cannot read outside its folder.
     'deploy/chart/files/install.yaml': generated(installData()),
     'deploy/chart/files/shipped.yaml': generated(shippedData()),

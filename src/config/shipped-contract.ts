@@ -138,6 +138,9 @@ export const SUFFIXES = {
   spanSocket: '.spans',
 };
 
+/** The frontends that answer the HTTP requests of clients. */
+export const HTTP_FRONTENDS = ['http', 'gateways'];
+
 /** The map that names the route of each backend. */
 export const ROUTE_NAMES_FILE = 'log-names.map';
 

@@ -10,6 +10,13 @@ const OPERATOR = 'monitoring.coreos.com/v1';
 const SCRAPED = { 'rendergate.dev/metrics': 'true' };
 /** Leaves out HAProxy's per-server series, which grow with the number of Pods. */
 const HAPROXY_PARAMS = { scope: ['global', 'frontend', 'backend', 'sticktable'] };
+/** Prometheus renames the application's namespace in ingress-nginx's series. Queries expect it under either name. */
+const APPLICATION_NAMESPACE = {
+  action: 'replace',
+  sourceLabels: ['exported_namespace'],
+  regex: '(.+)',
+  targetLabel: 'namespace',
+};
 
 /** The objects for Prometheus and Grafana that the values enable. */
 export function monitoring(config: RenderConfig, options: InstallOptions): Manifest[] {
@@ -26,7 +33,10 @@ function serviceMonitor(config: RenderConfig, { namespace, values }: InstallOpti
   const endpoint = (port: string): object => ({ port, path: '/metrics', interval });
   const haproxyPorts = { status: HAPROXY_PORTS.status, follow: HEALTH_PORT };
   const proxyService = headlessService(`${HAPROXY_NAME}-metrics`, namespace, 'haproxy', haproxyPorts, SCRAPED);
-  const proxyEndpoints = [endpoint('follow'), { ...endpoint('status'), params: HAPROXY_PARAMS }];
+  const proxyEndpoints = [
+    { ...endpoint('follow'), metricRelabelings: [APPLICATION_NAMESPACE] },
+    { ...endpoint('status'), params: HAPROXY_PARAMS },
+  ];
   return [
     headlessService(`${NAME}-metrics`, namespace, 'server', { health: values.server.ports.health }, SCRAPED),
     ...(hasProxy(config) ? [proxyService] : []),
@@ -58,6 +68,9 @@ function dashboard({ namespace, values }: InstallOptions): Manifest {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: metadata(`${NAME}-dashboard`, namespace, undefined, values.dashboard.labels),
-    data: { 'rendergate.json': chartFile('files/dashboard.json') },
+    data: {
+      'rendergate.json': chartFile('files/dashboard.json'),
+      'rendergate-traffic.json': chartFile('files/traffic-dashboard.json'),
+    },
   };
 }

@@ -344,7 +344,7 @@ export const valuesSchema = z.strictObject({
       .describe('The scrape interval.'),
   }),
   prometheusRule: z.strictObject(optionalObject('a PrometheusRule with the alerts')),
-  dashboard: z.strictObject(optionalObject('a ConfigMap with the Grafana dashboard', { grafana_dashboard: '1' })),
+  dashboard: z.strictObject(optionalObject('a ConfigMap with the Grafana dashboards', { grafana_dashboard: '1' })),
   global: section.describe('Unused. Helm passes it when this chart is a dependency of another.'),
   enabled: z.boolean().optional().describe('Unused. A parent chart can name it in a `condition`.'),
 });

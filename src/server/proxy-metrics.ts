@@ -1,6 +1,7 @@
 import type { Registry } from 'prom-client';
 import type { FallbackMarker } from '../dataplane/fallback/fallback-marker.js';
 import type { ProxyMetrics } from '../dataplane/reload/proxy-updater.js';
+import { RELOAD_CAUSES } from '../dataplane/runtime/command.js';
 import { MetricFactory } from './metric-factory.js';
 
 /** Metrics of the process that updates a local HAProxy. */
@@ -14,7 +15,10 @@ export function createProxyMetrics(registry: Registry, marker?: FallbackMarker):
     'Connections closed when an old worker ended.',
     'cause',
   );
-  // Start at 0, so that rate() sees the first cut.
+  // Start at 0, so that rate() sees the first reload and the first cut.
+  for (const cause of RELOAD_CAUSES) {
+    for (const result of ['succeeded', 'failed']) reloads.inc({ cause, result }, 0);
+  }
   for (const cause of ['old-worker-limit', 'hard-stop-after']) cut.inc({ cause }, 0);
   const duration = define.histogram(
     'rendergate_reload_seconds',

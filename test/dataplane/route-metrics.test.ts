@@ -49,11 +49,11 @@ it('leaves room for other namespaces, and sums the routes that do not fit', asyn
       ...(await registry.metrics()).matchAll(/namespace="(\w+)",object_kind="\w*",object_name="(.+?)".*"2xx"} (\d+)/g),
     ].map(([, namespace, name, count]) => `${namespace}/${name} ${count}`);
   for (const route of [...routes('big', 100), ...routes('small', 1)]) series.count(route, [0, 1]);
-  expect(await counted()).toEqual(['big/r0 1', 'big/r1 1', 'big/r2 1', 'big/r3 1', 'big/(other) 96', 'small/r0 1']);
+  expect(await counted()).toEqual(['big/r0 1', 'big/r1 1', 'big/r2 1', 'big/r3 1', 'small/r0 1', 'big/(other) 96']);
 
   series.retain(new Set([...routes('big', 5), ...routes('small', 1)].slice(3)));
   series.count('big/Ingress/new/big/web', [0, 1]);
-  expect(await counted()).toEqual(['big/r3 1', 'big/(other) 96', 'small/r0 1', 'big/new 1']);
+  expect(await counted()).toEqual(['big/r3 1', 'small/r0 1', 'big/new 1', 'big/(other) 96']);
 
   series.retain(new Set(routes('small', 1)));
   expect(await counted()).toEqual(['small/r0 1']);

@@ -104,10 +104,12 @@ describe('a running server and proxy', () => {
         samples.some((line) => line.split(/[{ ]/)[0] === name && own.every((label) => line.includes(label)));
       return !query.match(/\b(rendergate|haproxy|process)_\w+/g)?.every(exists);
     });
-    // These need traffic, a cluster or a held configuration. test/e2e/operations.test.ts and test/outage run their queries.
+    // These need traffic, a certificate, a cluster or a held configuration. dashboards.integration.test.ts,
+    // test/e2e/operations.test.ts and test/outage run their queries.
     expect(
       unanswered.filter(
-        (query) => !/rendergate_(route|leader_seen|publication|proxy_servers|proxy_api)_|config_held/.test(query),
+        (query) =>
+          !/rendergate_(route|leader_seen|publication|proxy_servers|proxy_api)_|config_held|expiry/.test(query),
       ),
     ).toEqual([]);
   });
@@ -143,6 +145,7 @@ describe('a running server and proxy', () => {
   it('fires each alert for a lasting fault, and never for a brief one', () => {
     const haproxy = ', pod="proxy", instance="haproxy"';
     const ownersDown = ', proxy="limit-owners", state="DOWN"';
+    const expired = ', reason="CertificateExpired"';
     const tableSizes = { 'limits-10s': 204_800, 'limits-of-shop': 51_200, shop_api_web_80: 10_240 };
     const cases = [
       ['RendergateColdRenderStuck', 'rendergate_cold'],
@@ -179,6 +182,9 @@ describe('a running server and proxy', () => {
       ['RendergateProxyNearlyFull', 'haproxy_process_current_connections', '61x20', '61 61 60x18', haproxy],
       ['RendergateDownloadsRefused', 'haproxy_frontend_responses_denied_total', '0+1x20', '0 1x19', ', pod="proxy"'],
       ['RendergateProxyRefusing', 'rendergate_proxy_refusals_total', '0+1x20', '0 1x19', ', limit="uploads"'],
+      ['RendergateRequestsFailing', 'rendergate_proxy_responses_total', '0+60x20', '0 60x19', ', code="5xx"'],
+      ['RendergateRequestsFailing', 'rendergate_route_requests_total', '0+60x20', '0+1x20', ', code="5xx"'],
+      ['RendergateCertificateExpiring', 'rendergate_expiry_timestamp_seconds', '86400x20', '900000x20', expired],
     ];
     expect([...new Set(cases.map(([alert]) => alert))]).toEqual(rules.map(({ alert }) => alert));
     const tests = cases.map(([alert, metric, lasting = '1x20', brief = '1 1 0x18', labels = '']) => ({
@@ -212,5 +218,30 @@ describe('a running server and proxy', () => {
       ],
     }));
     run('test', { rule_files: [ALERTS], tests });
+  });
+
+  it('spares a short-lived certificate that is renewed, until its last hours', () => {
+    const [day, hour] = [86_400, 3600];
+    const { expr } = rules.find(({ alert }) => alert === 'RendergateCertificateExpiring');
+    // Each has a sample on day 0 and on day 7.
+    const expiries = { renewed: [3 * day, 9 * day], stuck: [9 * day, 9 * day], late: [3 * day, 7 * day + hour] };
+    const test = {
+      interval: '7d',
+      input_series: Object.entries(expiries).map(([name, values]) => ({
+        series: `rendergate_expiry_timestamp_seconds{object_name="${name}", reason="CertificateExpired"}`,
+        values: values.join(' '),
+      })),
+      promql_expr_test: [
+        {
+          expr,
+          eval_time: '7d',
+          exp_samples: [
+            { labels: '{object_name="stuck"}', value: 2 * day },
+            { labels: '{object_name="late"}', value: hour },
+          ],
+        },
+      ],
+    };
+    run('test', { evaluation_interval: '7d', tests: [test] });
   });
 });

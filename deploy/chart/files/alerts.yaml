@@ -352,3 +352,40 @@ groups:
             {{ $labels.namespace }}/{{ $labels.pod }} is at its limit for {{ $labels.limit }}. Add replicas, or raise
             haproxy.resources.limits.memory.
           runbook: docs/guides/alerts.md#rendergateproxyrefusing
+      - alert: RendergateRequestsFailing
+        # It names the routes if the route metrics are on. A few errors of an idle route do not count.
+        expr: >-
+          (
+            (sum by (namespace, object_namespace, object_kind, object_name) (rate(rendergate_route_requests_total{code="5xx"}[2m])) > 0.1)
+            / sum by (namespace, object_namespace, object_kind, object_name) (rate(rendergate_route_requests_total[2m])) > 0.05
+          ) or on (namespace) (
+            (sum by (namespace) (rate(rendergate_proxy_responses_total{code="5xx"}[2m])) > 0.1)
+            / sum by (namespace) (rate(rendergate_proxy_responses_total[2m])) > 0.05
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: More than 5% of the requests fail.
+          description: >-
+            {{ $value | humanizePercentage }} of the requests
+            {{ with $labels.object_name }}for {{ $labels.object_kind }} {{ $labels.object_namespace }}/{{ . }}{{ else }}to the proxies in {{ $labels.namespace }}{{ end }}
+            get a 5xx. Check the application's Pods, and read the access log.
+          runbook: docs/guides/alerts.md#rendergaterequestsfailing
+      - alert: RendergateCertificateExpiring
+        # A certificate that was renewed in the last week is short-lived by design, and counts only in its last 4 hours.
+        expr: >-
+          min by (namespace, object_namespace, object_name) (rendergate_expiry_timestamp_seconds{reason="CertificateExpired"}) - time() < 7 * 86400
+          unless (
+            min by (namespace, object_namespace, object_name) (rendergate_expiry_timestamp_seconds{reason="CertificateExpired"}) > time() + 4 * 3600
+            > min by (namespace, object_namespace, object_name) (rendergate_expiry_timestamp_seconds{reason="CertificateExpired"} offset 7d)
+          )
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A certificate in use expires within a week.
+          description: >-
+            The certificate in the Secret {{ $labels.object_namespace }}/{{ $labels.object_name }} has
+            {{ $value | humanizeDuration }} left. Renew it, or find out why its issuer has not.
+          runbook: docs/guides/alerts.md#rendergatecertificateexpiring

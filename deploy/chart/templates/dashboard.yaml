@@ -6,4 +6,5 @@ metadata:
   {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-dashboard" "labels" .Values.dashboard.labels) | nindent 2 }}
 data:
   rendergate.json: {{ .Files.Get "files/dashboard.json" | toJson }}
+  rendergate-traffic.json: {{ .Files.Get "files/traffic-dashboard.json" | toJson }}
 {{- end }}

@@ -1,7 +1,7 @@
 import { PROXY_LIMITS, SUFFIXES } from '../../config/shipped-contract.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { parseWorkerInfo, workerBytes } from '../reload/worker-memory.js';
-import { WorkerConnection, type WorkerInfo } from '../route-metrics/worker-connection.js';
+import { STATUS_CLASSES, WorkerConnection, type WorkerInfo } from '../route-metrics/worker-connection.js';
 import { type Holder, type Holding, holdingsOf } from './memory-shares.js';
 import { parseStreams } from './streams.js';
 
@@ -10,7 +10,7 @@ const BATCH_SIZE = 100;
 
 /** One HAProxy worker, as the memory guard reads and instructs it. A method rejects if the worker is gone. */
 export class GuardedWorker {
-  readonly #refusals = new Map<string, number>();
+  readonly #totals = new Map<string, number>();
 
   private constructor(
     private readonly connection: WorkerConnection,
@@ -40,13 +40,13 @@ export class GuardedWorker {
   async takeRefusals(): Promise<ReadonlyMap<string, number>> {
     const counters = Object.entries(PROXY_LIMITS.refusalVariables);
     const answer = await this.connection.askAll(counters.map(([, variable]) => `get var ${variable}`));
-    const added = new Map<string, number>();
-    for (const [limit, variable] of counters) {
-      const total = valueOf(variable, answer) ?? 0;
-      added.set(limit, Math.max(0, total - (this.#refusals.get(limit) ?? 0)));
-      this.#refusals.set(limit, total);
-    }
-    return added;
+    return this.#added(counters.map(([limit, variable]) => [limit, valueOf(variable, answer) ?? 0]));
+  }
+
+  /** By status class, the responses since the last call. */
+  async takeResponses(): Promise<ReadonlyMap<string, number>> {
+    const responses = await this.connection.responses();
+    return this.#added(STATUS_CLASSES.map((code, at) => [code, responses[at] ?? 0]));
   }
 
   /** Undefined if the list of streams has an unknown format. */
@@ -78,6 +78,15 @@ export class GuardedWorker {
 
   close(): void {
     this.connection.close();
+  }
+
+  #added(totals: readonly (readonly [name: string, total: number])[]): ReadonlyMap<string, number> {
+    const added = new Map<string, number>();
+    for (const [name, total] of totals) {
+      added.set(name, Math.max(0, total - (this.#totals.get(name) ?? 0)));
+      this.#totals.set(name, total);
+    }
+    return added;
   }
 
   async #send(commands: readonly string[]): Promise<void> {

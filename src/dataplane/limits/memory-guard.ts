@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import { Counter, type Registry } from 'prom-client';
 import { PROXY_LIMITS } from '../../config/shipped-contract.js';
 import type { MasterTarget } from '../reload/master-socket.js';
+import { STATUS_CLASSES } from '../route-metrics/worker-connection.js';
 import { GuardedWorker } from './guarded-worker.js';
 import { type Holder, holdersAboveShare, type Holding, mayBeScarce, streamsToEnd } from './memory-shares.js';
 
@@ -19,12 +20,14 @@ const ENDED = 'blocked-transfers';
 
 /**
  * Measures what the traffic of a local HAProxy holds, and tells it whose transfers to refuse
- * (docs/internals/data-plane.md#memory-guard). It also exports the refusals of the proxy's own limits.
+ * (docs/internals/data-plane.md#memory-guard). It follows every worker to its end, so it also exports the totals
+ * that have to continue across reloads: all responses, and the refusals of the proxy's own limits.
  */
 export class MemoryGuard {
   readonly #createdAt = performance.now();
   readonly #workers = new Set<GuardedWorker>();
   readonly #refusals: Counter<'limit'>;
+  readonly #responses: Counter<'code'>;
   #pause = new AbortController();
   #lastIdentity: string | undefined;
   #poolBytes = 0;
@@ -42,6 +45,13 @@ export class MemoryGuard {
       labelNames: ['limit'],
       registers: [registry],
     });
+    this.#responses = new Counter({
+      name: 'rendergate_proxy_responses_total',
+      help: 'Responses to all HTTP requests of clients, by status class.',
+      labelNames: ['code'],
+      registers: [registry],
+    });
+    for (const code of STATUS_CLASSES) this.#responses.inc({ code }, 0);
     for (const limit of [...Object.keys(PROXY_LIMITS.refusalVariables), ENDED]) this.#refusals.inc({ limit }, 0);
     void this.#run();
   }
@@ -73,6 +83,7 @@ export class MemoryGuard {
   async #read(worker: GuardedWorker): Promise<void> {
     await worker.refresh();
     for (const [limit, count] of await worker.takeRefusals()) this.#refusals.inc({ limit }, count);
+    for (const [code, count] of await worker.takeResponses()) this.#responses.inc({ code }, count);
     // The connection would keep a replaced worker from exiting.
     if (worker.info.isStopping && worker.info.connections === 0) this.#drop(worker);
   }
@@ -82,9 +93,12 @@ export class MemoryGuard {
     if ([...this.#workers].some(({ info }) => !info.isStopping)) return;
     const worker = await GuardedWorker.open(this.target);
     if (worker.info.isStopping) return worker.close();
-    // An earlier connection or process has exported the refusals so far.
+    // An earlier connection or process has exported the totals so far.
     const isKnown = worker.info.identity === this.#lastIdentity;
-    if (isKnown || worker.info.uptimeMs > performance.now() - this.#createdAt) await worker.takeRefusals();
+    if (isKnown || worker.info.uptimeMs > performance.now() - this.#createdAt) {
+      await worker.takeRefusals();
+      await worker.takeResponses();
+    }
     this.#lastIdentity = worker.info.identity;
     this.#workers.add(worker);
   }

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { CANARY_BACKEND, MAIN_LAST_RESORT } from '../../config/shipped-contract.js';
+import { CANARY_BACKEND, HTTP_FRONTENDS, MAIN_LAST_RESORT } from '../../config/shipped-contract.js';
 
 /** HAProxy's counters of responses, in the order of the columns `hrsp_*`. */
 export const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx', 'other'] as const;
@@ -75,6 +75,12 @@ export class WorkerConnection {
     const servers = commands.length > 0 ? countersIn(await this.askAll(commands)) : [];
     const lastResorts = servers.filter(({ server = '' }) => MAIN_LAST_RESORT.test(server));
     return new Map([...lastResorts, ...backends].map((one) => [`${one.backend}/${one.server ?? ''}`, one]));
+  }
+
+  /** All responses to clients, by status class. */
+  async responses(): Promise<number[]> {
+    const frontends = countersIn(await this.askAll(HTTP_FRONTENDS.map((name) => `show stat ${name} 1 -1`)));
+    return STATUS_CLASSES.map((_, at) => frontends.reduce((sum, { responses }) => sum + (responses[at] ?? 0), 0));
   }
 
   close(): void {

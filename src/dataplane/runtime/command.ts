@@ -12,8 +12,11 @@ export interface Command {
 }
 
 /** A fixed set of values, suitable as a metric label. */
-export type ReloadCause =
-  'configuration' | 'server' | 'map' | 'certificate' | 'file' | 'command-failed' | 'worker-changed' | 'unknown-state';
+export const RELOAD_CAUSES = [
+  ...(['configuration', 'server', 'map', 'certificate', 'file'] as const),
+  ...(['command-failed', 'worker-changed', 'unknown-state'] as const),
+];
+export type ReloadCause = (typeof RELOAD_CAUSES)[number];
 
 /** A change that the Runtime API cannot apply. The message names sections and files, never their contents. */
 export class ReloadRequired extends Error {
