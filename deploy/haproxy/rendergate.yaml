@@ -457,6 +457,8 @@ spec:
     log-requests: { templateFile: logs/requests.eta }
     log-connections: { templateFile: logs/connections.eta }
     log-reasons: { templateFile: logs/reasons.eta }
+    unlogged-objects: { templateFile: logs/unlogged.eta }
+    unlogged-routes: { templateFile: logs/unlogged-routes.eta, requires: [gatewayclasses, gateways] }
     log-unserved: { templateFile: logs/unserved.eta }
     trace-requests: { templateFile: logs/tracing.eta }
     route-metrics: { templateFile: logs/metrics.eta }
@@ -901,7 +903,7 @@ spec:
       effects: [recordEvent, declareTraffic]
     ingress-log-names:
       sources: [ingresses]
-      whenAnySetting: [jsonAccessLog, routeMetrics, tracing]
+      whenAnySetting: [jsonAccessLog, accessLog, routeMetrics, tracing]
       group: log-names
       kind: map
       templateFile: logs/names.eta
@@ -909,7 +911,7 @@ spec:
     route-log-names:
       sources: [httproutes, grpcroutes, tlsroutes, tcproutes]
       requires: [gatewayclasses, gateways]
-      whenAnySetting: [jsonAccessLog, routeMetrics, tracing]
+      whenAnySetting: [jsonAccessLog, accessLog, routeMetrics, tracing]
       group: log-names
       kind: map
       templateFile: logs/names.eta
@@ -930,7 +932,7 @@ spec:
     reserved-wildcards.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-wildcards') %>" }
     host-delegates.yaml: { kind: resources, whenAnySetting: [hostOwnership], template: "<%~ group('host-delegates') %>" }
     zones.map: { kind: map, whenAnySetting: [zoneAwareRouting], templateFile: features/zones/zones.map.eta }
-    log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics, tracing], templateFile: logs/names.map.eta }
+    log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, accessLog, routeMetrics, tracing], templateFile: logs/names.map.eta }
     tracing.json: { kind: text, whenAnySetting: [tracing], templateFile: logs/tracing.json.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/tls/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
@@ -1260,6 +1262,37 @@ spec:
         description: Writes the [access log](access-log.md) as JSON, with the names of the object and the Service, and the reason for an answer of the proxy.
         type: boolean
         default: false
+      accessLog:
+        type: object
+        default: {}
+        additionalProperties: false
+        properties:
+          format:
+            description: The [line](access-log.md#formats) of a request without `jsonAccessLog`. It is `haproxy`, `ingress-nginx`, or a line with variables.
+            type: string
+            pattern: '^(haproxy|ingress-nginx|(?=.*\$)[ -&(-\[\]-~]+)$'
+            maxLength: 2048
+            x-implied: haproxy
+            x-fix: give haproxy, ingress-nginx, or one line of at most 2048 ASCII characters with variables such as $status, and without single quotes or backslashes
+          fields:
+            description: "[More fields](access-log.md#add-fields) for `jsonAccessLog`, each a text with variables."
+            type: object
+            propertyNames:
+              pattern: '^[A-Za-z@][\w.-]{0,63}$'
+              x-fix: as its key, use a name of at most 64 letters, digits and characters of _.- that starts with a letter or @
+            additionalProperties:
+              type: string
+              pattern: '^[ !#-&(-\[\]-~]{1,256}$'
+              x-fix: give a variable such as $http_x_tenant, or at most 256 ASCII characters without quotes or backslashes
+            examples: [{ tenant: $http_x_tenant }]
+          omitQuery:
+            description: "[Leaves the query out](access-log.md#leave-out-the-query) of every format."
+            type: boolean
+            x-implied: false
+          allowOptOut:
+            description: Lets an object [turn its access log off](access-log.md#turn-the-log-off-for-an-object) with `enable-access-log`.
+            type: boolean
+            x-implied: true
       routeMetrics:
         description: Exports [request counts and latencies](metrics.md#route-metrics) for each Ingress and route.
         type: boolean
@@ -1650,6 +1683,7 @@ spec:
     status: { bind: "*:8404", page: false, metrics: true }
     sharedLimits: { port: 8445, timeoutMs: 70 }
     jsonAccessLog: false
+    accessLog: {}
     routeMetrics: false
     latencySamplePercent: 10
     tracing: {}

@@ -59,7 +59,7 @@ export const IGNORABLE_SETTINGS = ['routeMetrics', 'latencySamplePercent', 'trac
 export const UNPROTECTIVE_SETTINGS: readonly string[] = [
   ...IGNORABLE_SETTINGS,
   ...['compression', 'errorPages', 'errorPageService', 'http3', 'jsonAccessLog', 'publishNodeAddresses'],
-  ...['requestId', 'zoneAwareRouting'],
+  ...['accessLog', 'requestId', 'zoneAwareRouting'],
 ];
 
 export const HOST_OWNERSHIP = {

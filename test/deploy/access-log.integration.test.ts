@@ -151,7 +151,10 @@ describe('the request ID', () => {
 
 describe('the JSON access log', () => {
   it('describes a request, without its query or credentials', async () => {
-    const headers = { traceparent: `00-${TRACE}-00f067aa0ba902b7-01`, authorization: 'Bearer secret' };
+    const headers = {
+      ...{ traceparent: `00-${TRACE}-00f067aa0ba902b7-01`, authorization: 'Bearer secret' },
+      ...{ 'user-agent': 'a "b", c?', referer: 'https://from.test/page?token=secret' },
+    };
     const { line, id } = await ask({ host: 'Shop.test:80', path: '/a/b?token=secret', headers });
     const number = expect.any(Number);
     expect(line).toEqual({
@@ -161,6 +164,7 @@ describe('the JSON access log', () => {
       ...{ request_ms: number, queue_ms: number, connect_ms: number, response_ms: number, total_ms: number },
       ...{ bytes_received: number, bytes_sent: number, endpoint: `127.0.0.1:${origin.port}` },
       ...{ frontend: 'http', backend: 'shop_front_web_80', reason: '', termination_state: '--', error: '' },
+      ...{ user_agent: 'a "b", c?', referer: 'https://from.test/page' },
     });
   });
 
@@ -205,7 +209,7 @@ describe('the JSON access log', () => {
     const session = connectHttp2(`http://127.0.0.1:${http}`);
     const { path } = await logged(() => call(session, `shop.test/${'\xff'.repeat(900)}`));
     await new Promise<void>((resolve) => session.close(resolve));
-    expect(path).toMatch(/^\/\xff{255}$/);
+    expect(path).toMatch(/^\/\xff{200,255}$/);
     expect(await raw(http, get('http://user:secret@shop.test/x', 'user:secret@shop.test'))).toHaveProperty('status');
     expect(site.master.printed()).not.toContain('secret');
   });

@@ -1,10 +1,14 @@
 import { expect, it } from '@jest/globals';
+import type * as Format from '../../deploy/haproxy/logs/format.js';
+import type * as Variables from '../../deploy/haproxy/logs/variables.js';
+import { NUMBERS, TEXTS } from '../../src/tools/migrate/log-format.js';
 import type * as Settings from '../../deploy/haproxy/logs/settings.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { checkedSettings } from '../support/checked-settings.js';
 import { splitWords } from '../../src/haproxy/tokenize.js';
 import { readDirective } from '../../src/render/scope/directives.js';
 import { References } from '../../src/render/scope/references.js';
+import { openCluster } from './cluster.js';
 import { renderCluster, shippedWith } from './gateway-support.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
@@ -18,6 +22,78 @@ it.each<[object, string]>([
 ])('refuses %j', (extraContext, message) => {
   const { logSettings } = loadModule<typeof Settings>('logs/settings');
   expect(() => logSettings(checkedSettings(extraContext))).toThrow(message);
+});
+
+const linesFor = (extraContext: object): string =>
+  String(loadModule<typeof Format>('logs/format').requestLogLines(checkedSettings(extraContext)));
+const withFields = (fields: object, more = {}): object => ({ jsonAccessLog: true, accessLog: { fields, ...more } });
+const manyFields = Object.fromEntries(Array.from({ length: 30 }, (_, at) => [`f${at}`, `$http_x_${at}`]));
+const jwtProviders = { login: { issuer: 'https://login.test', header: 'X-Proof' } };
+
+it.each<[object, string]>([
+  [withFields({ a: '$http_Authorization' }), 'accessLog.fields.a has $http_Authorization, which can hold credentials'],
+  [withFields({ a: '$sent_http_set_cookie' }), 'can hold credentials'],
+  [withFields({ a: '$cookie_session' }), 'can hold credentials'],
+  [{ ...withFields({ a: '$http_x_proof' }), jwtProviders }, 'can hold credentials'],
+  [withFields({ a: '$constructor' }), 'has $constructor, which is unknown'],
+  [withFields({ a: '","b":"' }), 'without quotes or backslashes'],
+  [withFields({ status: '$status' }), 'accessLog.fields.status is a field that the log has already'],
+  [withFields({ a: '$query_string' }, { omitQuery: true }), 'is the query'],
+  [withFields(manyFields), 'must stay below 4096; log fewer values'],
+  [{ accessLog: { fields: { a: '$host' } } }, 'set extraContext.jsonAccessLog to true'],
+  [{ jsonAccessLog: true, accessLog: { format: 'ingress-nginx' } }, 'remove one of them'],
+  [{ accessLog: { format: 'nginx' } }, 'give haproxy, ingress-nginx, or one line'],
+  [{ accessLog: { format: "$host'\n  daemon" } }, 'give haproxy, ingress-nginx, or one line'],
+  [{ accessLog: { format: '{"a":$status' } }, 'is not valid JSON'],
+  [{ accessLog: { format: '{"a":$http_x_a}' } }, 'has $http_x_a outside a JSON string'],
+  [{ accessLog: { omitQuery: true }, defaults: { 'log-format': '"%ci %{+Q}r"' } }, 'which logs the query'],
+])('refuses the format of %#: %j', (extraContext, message) => {
+  expect(() => linesFor(extraContext)).toThrow(message);
+});
+
+it("adds no line by default, or to an operator's format without the query", () => {
+  expect(linesFor({})).toBe('');
+  expect(linesFor({ accessLog: { omitQuery: true }, defaults: { 'log-format': '"%ci %HP %rc"' } })).toBe('');
+});
+
+it('has the variables that migrate carries over, and keeps checks scoped with them', () => {
+  const { variables, ALIASES } = loadModule<typeof Variables>('logs/variables');
+  const all = Object.entries(variables());
+  expect([...NUMBERS].sort()).toEqual(all.flatMap(([name, { type }]) => (type === 'number' ? name : [])).sort());
+  expect([...NUMBERS, ...TEXTS].sort()).toEqual([...all.map(([name]) => name), ...Object.keys(ALIASES)].sort());
+  const format = [...NUMBERS, ...TEXTS, 'sent_http_a'].map((name) => `$${name}`).join(' ');
+  const references = new References();
+  const lines = linesFor({ accessLog: { format } }).trim().split('\n');
+  for (const line of lines) readDirective(splitWords(line) ?? [], references);
+  expect(references).toMatchObject({ isUnderstood: true, isIndirect: false });
+});
+
+it('warns about each "false" that leaves something on', async () => {
+  const cluster = await openCluster([ingressClass, ...service('shop', 'web')], {
+    global: { 'log 127.0.0.1 local0': true },
+    tracing: { endpoint: 'http://127.0.0.1:4318' },
+    externalAuth: { global: { url: 'http://login.shop.svc.cluster.local/check' } },
+  });
+  const reviewOf = async (key: string): Promise<string> => {
+    const object = ingress('shop', 'front', { rules: [rule('shop.test', ['Prefix', '/', 'web'])] });
+    const metadata = { ...object.metadata, annotations: { [key]: 'false' } };
+    return JSON.stringify(await cluster.review({ ...object, metadata }));
+  };
+  expect(await reviewOf('rendergate.dev/enable-access-log')).toContain("the operator's own log target");
+  for (const name of ['enable-opentelemetry', 'enable-global-auth']) {
+    const review = await reviewOf(`nginx.ingress.kubernetes.io/${name}`);
+    expect(review).toContain(`${name} is ignored`);
+    expect(review).toContain('"allowed":true');
+  }
+  await cluster.close();
+});
+
+it('warns that requests are logged if the operator forbids the opt-out', async () => {
+  const cluster = await openCluster([ingressClass, ...service('shop', 'web')], { accessLog: { allowOptOut: false } });
+  const rules = [rule('shop.test', ['Prefix', '/', 'web'])];
+  const review = await cluster.review(ingress('shop', 'front', { rules }, { 'enable-access-log': 'false' }));
+  expect(JSON.stringify(review)).toContain('enable-access-log is ignored, and the requests are logged');
+  await cluster.close();
 });
 
 it('has no component and no map while the JSON log is off', () => {

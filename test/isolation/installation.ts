@@ -91,6 +91,8 @@ export class Installation {
       nbthread: 1,
       ...(this.options.telemetry === true && { tracing, jsonAccessLog: true, routeMetrics: true }),
       ...settings,
+      // It replaces a text format, which the JSON log excludes.
+      ...(this.options.telemetry === true && { accessLog: { fields: { probe: '$http_x_probe' }, omitQuery: true } }),
       bind: {
         http: [`${proxy}:${PORTS.http}`],
         https: [`${proxy}:${PORTS.https}`],

@@ -23,7 +23,7 @@ const RELEASES: readonly Record<string, string>[] = [
   {},
   { 'body-size-max': '50m' },
   { 'body-size-max': '50m', 'enable-cors': 'true' },
-  { 'request-headers': 'X-Release: 3', 'rate-limit-rps': '10000' },
+  { 'request-headers': 'X-Release: 3', 'rate-limit-rps': '10000', 'enable-access-log': 'false' },
   { 'rate-limit-key': 'header:X-Api-Key', 'rate-limit-key-rps': '10000', 'rate-limit-shared': 'true' },
 ];
 

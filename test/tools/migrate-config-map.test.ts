@@ -33,7 +33,7 @@ const FORWARDED = {
   defaultAnnotations: { 'rendergate.dev/use-forwarded-host': 'true' },
 };
 /** The values for an empty ConfigMap. */
-const DEFAULTS = { hsts, responseHeaders: { remove: ['Server'] } };
+const DEFAULTS = { accessLog: { format: 'ingress-nginx' }, hsts, responseHeaders: { remove: ['Server'] } };
 
 const settings = shippedSettings();
 const [switches, formats] = [switchRules(settings, []), formatRules(settings)];
@@ -85,6 +85,11 @@ it.each([
     { 'global-auth-url': 'https://login.example.com/auth', 'global-auth-response-headers': 'X-User, X-Email' },
     { externalAuth: { global: { url: 'https://login.example.com/auth', responseHeaders: ['X-User', 'X-Email'] } } },
   ],
+  [{ 'log-format-upstream': '$status "$http_x_a"' }, { accessLog: { format: '$status "$http_x_a"' } }],
+  [
+    { 'disable-access-log': 'true' },
+    { defaultAnnotations: { 'nginx.ingress.kubernetes.io/enable-access-log': 'false' } },
+  ],
   [{ 'keep-alive': 120 }, { defaults: { 'timeout http-keep-alive': '120s' } }],
   [
     { hsts: 'false', 'hsts-preload': 'true' },
@@ -120,11 +125,27 @@ it.each([
   ['ssl-early-data', 'true', /not supported/],
   ['no-auth-locations', '', /without the rule/],
   ['access-log-path', '/var/log/access.log', /its own logs/],
+  ['log-format-upstream', '{"status": $status', /default line, because it starts with/],
+  ['log-format-upstream', '$status\\t$host', /default line, because it must have/],
+  ['log-format-escape-json', 'true', /only a format that is a JSON object/],
+  ['log-format-stream', '$status', /HAProxy's format/],
+  ['skip-access-log-urls', '/health', /are logged/],
   ['add-headers', 'edge/absent', /not found/],
 ])('gives no value for %s: %j', async (name, value, message) => {
   const { values, settings } = await translate([configMap('main', { [name]: value })]);
   expect(settings).toEqual([{ name, status: 'unsupported', message: expect.stringMatching(message) }]);
   expect(values).toEqual({ ingressClass: { compatibility: 'ingress-nginx' }, extraContext: DEFAULTS });
+});
+
+it('carries a JSON log format over, and names the variables that it loses', async () => {
+  const given = '{"s": $status, "h": $host,\n  "t": $upstream_connect_time, "a": "$http_authorization"}';
+  const data = { 'log-format-escape-json': 'true', 'log-format-upstream': given };
+  const { values, settings } = await translate([configMap('main', data)]);
+  expect(values).toHaveProperty('extraContext.accessLog.format', '{"s": $status, "h": "$host", "t": null, "a": ""}');
+  expect(settings).toMatchObject([
+    { status: 'translated' },
+    { status: 'unsupported', message: expect.stringContaining('without $upstream_connect_time, $http_authorization') },
+  ]);
 });
 
 it('calls an option unneeded only while its feature is off', async () => {

@@ -67,9 +67,9 @@ const objects = [
 ];
 await site.start(await site.render(objects), { RENDERGATE_MASTER_SOCKET: site.socket });
 
-async function deploy(tracing, settings = {}) {
+async function deploy(tracing, settings = {}, more = []) {
   const endpoint = `http://127.0.0.1:${collectorPort}`;
-  await site.deploy(await site.render(objects, { tracing: { endpoint, ...tracing }, ...settings }));
+  await site.deploy(await site.render([...objects, ...more], { tracing: { endpoint, ...tracing }, ...settings }));
 }
 
 /** The headers that the Service receives. */
@@ -248,6 +248,25 @@ const hasCollector = findProgram('otlp-receiver', process.env.PATH).kind !== 'mi
     expect(logged.filter(({ path }) => path === '/sampled')).toMatchObject([{ trace_id: TRACE }]);
     await until(async () => (await site.registry.metrics()).includes('_seconds_count{'), 30_000, 'a latency sample');
     expect(site.warnings).toEqual([]);
+  });
+
+  it('has the spans and latencies of an object whose access log is off', async () => {
+    const rules = [rule('quiet.test', ['Prefix', '/', 'web'])];
+    await deploy(
+      { samplePercent: 0, trustedClients: [TRUSTED_PROXY] },
+      { routeMetrics: true, latencySamplePercent: 100 },
+      [ingress('shop', 'quiet', { rules }, { 'enable-access-log': 'false' })],
+    );
+    const { length } = spans;
+    await forwarded({ host: 'quiet.test', path: '/unlogged' });
+    await forwarded({ path: '/control' });
+    const request = { host: 'quiet.test', path: '/unlogged', headers: context('01'), from: TRUSTED_PROXY };
+    const sampled = await spanOf(await forwarded(request));
+    expect(spans.slice(length)).toEqual([sampled]);
+    const hasLatency = async () => /_seconds_count{.*"quiet".*} 2$/m.test(await site.registry.metrics());
+    await until(hasLatency, 30_000, 'both latency samples');
+    expect(site.master.printed()).toContain('/control');
+    expect(site.master.printed()).not.toContain('/unlogged');
   });
 });
 

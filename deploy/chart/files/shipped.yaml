@@ -1250,6 +1250,7 @@ spec:
         - ingresses
       whenAnySetting:
         - jsonAccessLog
+        - accessLog
         - routeMetrics
         - tracing
       group: log-names
@@ -1267,6 +1268,7 @@ spec:
         - gateways
       whenAnySetting:
         - jsonAccessLog
+        - accessLog
         - routeMetrics
         - tracing
       group: log-names
@@ -1320,6 +1322,7 @@ spec:
       kind: map
       whenAnySetting:
         - jsonAccessLog
+        - accessLog
         - routeMetrics
         - tracing
     tracing.json:
@@ -1463,6 +1466,7 @@ spec:
       port: 8445
       timeoutMs: 70
     jsonAccessLog: false
+    accessLog: {}
     routeMetrics: false
     latencySamplePercent: 10
     tracing: {}
@@ -1559,6 +1563,11 @@ settings:
     - extraContext.sharedLimits.port
     - extraContext.sharedLimits.timeoutMs
     - extraContext.jsonAccessLog
+    - extraContext.accessLog
+    - extraContext.accessLog.format
+    - extraContext.accessLog.fields
+    - extraContext.accessLog.omitQuery
+    - extraContext.accessLog.allowOptOut
     - extraContext.routeMetrics
     - extraContext.latencySamplePercent
     - extraContext.tracing
@@ -1653,6 +1662,7 @@ settings:
     - status
     - sharedLimits
     - jsonAccessLog
+    - accessLog
     - routeMetrics
     - latencySamplePercent
     - tracing
@@ -1815,6 +1825,14 @@ settings:
           port: {}
           timeoutMs: {}
       jsonAccessLog: {}
+      accessLog:
+        isClosed: true
+        fields:
+          format: {}
+          fields:
+            entry: {}
+          omitQuery: {}
+          allowOptOut: {}
       routeMetrics: {}
       latencySamplePercent: {}
       tracing:
@@ -2364,6 +2382,8 @@ snippets:
     - log-requests
     - log-connections
     - log-reasons
+    - unlogged-objects
+    - unlogged-routes
     - log-unserved
     - trace-requests
     - route-metrics

@@ -1,7 +1,8 @@
 // Annotations of other controllers that have no effect here.
 import type { Compatibility } from 'rendergate';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
-import type { Annotations, Optional } from '../common/kubernetes.js';
+import type { Optional } from '../common/kubernetes.js';
+import type { ExtraContext } from '../common/settings.js';
 import { nearestName } from '../common/spelling.js';
 import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
 import type { Annotation } from '../values/annotation.js';
@@ -35,7 +36,16 @@ export const ACCESS_RULES = {
 
 /** Options of an access rule that restrict nothing by themselves. */
 const OPTION = /^auth-(realm|secret-type|signin|cache|keepalive|response-headers|method|tls-error-page|tls-pass-)/;
+const OFF = /^(false|f|0|off)$/i;
 const SWITCH = /^enable-|-enable$|^ssl-passthrough$|^auth-tls-verify-client$/;
+
+/** Switches for something that is on without them, so that their `false` has an effect. Each tells whether it is on here. */
+const OPT_OUTS: Record<string, (extraContext: ExtraContext) => unknown> = {
+  'enable-access-log': () => true,
+  'enable-global-auth': ({ externalAuth }) => externalAuth?.global?.url,
+  'enable-opentelemetry': ({ tracing }) => tracing?.endpoint,
+  'enable-opentracing': ({ tracing }) => tracing?.endpoint,
+};
 
 /** Other controllers' names for a setting, by its name here or in ingress-nginx. */
 export const SYNONYMS = {
@@ -61,8 +71,8 @@ export function isForeign(key: string): boolean {
 
 /** Tells the author about annotations that have no effect. Returns whether the routes must refuse all requests. */
 export function reportForeign(instance: Instance, keys: string[]): boolean {
-  const relevant = keys.filter((key) => !isRedundant(key, instance.item.metadata.annotations ?? {})).sort();
-  const rules = relevant.filter((key) => featureOf(key));
+  const relevant = keys.filter((key) => !isRedundant(key, instance)).sort();
+  const rules = relevant.filter((key) => featureOf(key) && !isOptOut(key, instance));
   const blocks = instance.extraContext.unsupportedAccessRules !== 'warn';
   for (const key of rules) {
     if (blocks) rejectRule(instance, key);
@@ -99,10 +109,18 @@ function warnIgnored(instance: Instance, keys: string[], compatibility?: Compati
 }
 
 /** Whether ignoring the annotation changes nothing. */
-function isRedundant(key: string, annotations: Annotations): boolean {
-  if (isNeutral(key, annotations[key])) return !isMistypedOptOut(key);
+function isRedundant(key: string, instance: Instance): boolean {
+  const annotations = instance.item.metadata.annotations ?? {};
+  if (isNeutral(key, annotations[key]) && !isOptOut(key, instance)) return !isMistypedOptOut(key);
   const row = equivalentOf(key);
   return row !== undefined && annotations[PREFIX + row.name] === annotations[key];
+}
+
+/** Whether the annotation asks to turn off something that is on here. Ignoring that opens no access. */
+export function isOptOut(key: string, { item, extraContext }: Instance): boolean {
+  const name = nameOf(key);
+  const value = String(item.metadata.annotations?.[key] ?? '').trim();
+  return Object.hasOwn(OPT_OUTS, name) && OFF.test(value) && Boolean(OPT_OUTS[name]?.(extraContext));
 }
 
 /** Global authentication is on unless it is turned off, so this `false` is not neutral. */
@@ -115,7 +133,7 @@ function isMistypedOptOut(key: string): boolean {
 export function isNeutral(key: string, given: Optional<string>): boolean {
   const name = nameOf(key);
   const value = String(given ?? '').trim();
-  if (value === '' || (SWITCH.test(name) && /^(false|f|0|off)$/i.test(value))) return true;
+  if (value === '' || (SWITCH.test(name) && OFF.test(value))) return true;
   // cert-manager sets this on its solver Ingresses.
   const ranges = ALLOW_LISTS.includes(name) ? value.split(/[\s,]+/) : [];
   return ranges.includes('0.0.0.0/0') && ranges.includes('::/0');

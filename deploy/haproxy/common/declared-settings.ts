@@ -23,6 +23,7 @@ export interface DeclaredSettings {
   status?: { bind?: string; page?: boolean; metrics?: boolean };
   sharedLimits?: { port?: number; timeoutMs?: number };
   jsonAccessLog?: boolean;
+  accessLog?: { format?: string; fields?: Record<string, string>; omitQuery?: boolean; allowOptOut?: boolean };
   routeMetrics?: boolean;
   latencySamplePercent?: number;
   tracing?: {
@@ -130,6 +131,7 @@ export const DEFAULTS = {
   status: { bind: '*:8404', page: false, metrics: true },
   sharedLimits: { port: 8445, timeoutMs: 70 },
   jsonAccessLog: false,
+  accessLog: { format: 'haproxy', omitQuery: false, allowOptOut: true },
   routeMetrics: false,
   latencySamplePercent: 10,
   tracing: { samplePercent: 1, propagateUnsampled: false },

@@ -1,3 +1,4 @@
+import { ACCESS_LOG } from './access-log/feature.js';
 import { AFFINITY } from './affinity/feature.js';
 import { BASIC_AUTH } from './basic-auth/feature.js';
 import { BODY_LIMIT } from './body-limit/feature.js';
@@ -41,6 +42,8 @@ const TABLE = [
   HOST_ALIASES,
   PASSTHROUGH,
   HTTP3,
+  // Before any rule that can end a request.
+  ACCESS_LOG,
   // The request as it arrived.
   PROXY_HEADERS,
   SAVED_VALUES,

@@ -1,6 +1,6 @@
 // The annotations that have no effect on a Gateway or a route, and the access rules that cannot be enforced there.
 import { accessAnnotationKeys } from '../annotations/access.js';
-import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
+import { featureOfName, isForeign, isNeutral, isOptOut } from '../annotations/foreign.js';
 import { misnamedRules, rejectMisnamedRule } from '../annotations/misnamed.js';
 import { checkMisplacedAnnotations } from '../annotations/misplaced.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
@@ -48,8 +48,9 @@ function checkAnnotationKeys(
   isEnforced: (key: string) => boolean,
 ): Restriction | undefined {
   const annotations = instance.item.metadata.annotations ?? {};
+  const hasEffect = (key: string): boolean => !isNeutral(key, annotations[key]) || isOptOut(key, instance);
   const keys = Object.keys(annotations)
-    .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && !isNeutral(key, annotations[key])))
+    .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && hasEffect(key)))
     .filter((key) => !isEnforced(key) && !(key === DELEGATE_HOSTS && enforcesOwnership(instance.extraContext)))
     .filter((key) => !isAcknowledged(key, annotations))
     .sort();

@@ -1,64 +1,58 @@
-// A line must stay below MAX_LINE whatever the client sends, because a line that is cut off is no JSON.
+// The lines that give a frontend the format of its access log.
 import { type SafeText, text } from 'rendergate';
-import { REASON } from '../common/reasons.js';
+import { defaultLinesOf, type Directives, type ExtraContext } from '../common/settings.js';
 import { directiveLines } from '../settings/directives.js';
+import { jsonParts, type Logged } from './json.js';
+import { fittedFormat, MAX_LINE, type Part } from './line.js';
+import { templateParts } from './template.js';
+import { protocol } from './variables.js';
 
-/** Longer writes to a pipe can mix with those of other workers. */
-const MAX_LINE = 4096;
+const INGRESS_NGINX =
+  '$remote_addr - $remote_user [$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent" ' +
+  '$request_length $request_time [$proxy_upstream_name] [$proxy_alternative_upstream_name] $upstream_addr ' +
+  '$upstream_response_length $upstream_response_time $upstream_status $req_id';
 
-/** A missing value is written as "". */
-const quoted = (sample: string): string => `%{+Q}[${sample}]`;
+/** The line of `option httplog`, with the request in three parts. */
+const HTTPLOG_WITHOUT_QUERY =
+  '%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs ' +
+  '"%HM %HP %[var(txn.log_protocol)]"';
 
-/** Escapes a client's bytes, shortens the result, and drops an escape sequence that was cut. */
-const escaped = (sample: string, length: number): string =>
-  quoted(String.raw`${sample},json,bytes(0,${length}),regsub("^((?:[^\x5c]++|\x5cu.{4}|\x5c[^u])*+).*",\1)`);
+const OWN_FORMAT = /^(log-format\s|option httpslog|option httplog clf)/;
+const WRITES_QUERY =
+  /^option|HTTPS?_\w*LOG_FMT|%(\(\w*\))?(\{[^}]*\})?(r\b|HU|HQ|\[(capture\.req\.uri|url|query|pathq|baseq))/;
 
-/** logs/names.ts writes the values of the map in this order. */
-const NAMES = ['namespace', 'kind', 'name', 'service_namespace', 'service'];
+/** The target in `global`. It takes no debug messages, which are the requests that are not to be logged. */
+export function globalLogTarget(extraContext: ExtraContext): string {
+  if (extraContext.jsonAccessLog) return 'stderr format raw local0';
+  return `stdout ${templateOf(extraContext) === undefined ? '' : `len ${MAX_LINE} `}format raw local0 info`;
+}
 
-const requestFields = (): Record<string, string> => ({
-  method: quoted('capture.req.method,bytes(0,20),json'),
-  host: escaped('var(txn.host),field(-1,@)', 253),
-  path: escaped('capture.req.uri,field(1,?#)', 1536),
-  status: '%ST',
-  request_ms: '%TR',
-  response_ms: '%Tr',
-  total_ms: '%Ta',
-  request_id: quoted('var(txn.request_id)'),
-  trace_id: quoted('var(txn.trace_id)'),
-});
-const connectionFields = (): Record<string, string> => ({ host: escaped('var(txn.sni)', 253), total_ms: '%Tt' });
+/** For an HTTP frontend. It is empty with the default settings. */
+export function requestLogLines(extraContext: ExtraContext): SafeText {
+  const content = templateOf(extraContext);
+  if (extraContext.jsonAccessLog) {
+    if (content === undefined) return jsonLogLines('requests', extraContext);
+    throw new Error('extraContext.accessLog.format cannot apply beside extraContext.jsonAccessLog; remove one of them');
+  }
+  if (Object.keys(extraContext.accessLog?.fields ?? {}).length > 0) {
+    throw new Error(
+      'extraContext.accessLog.fields adds to the JSON log, which is off; set extraContext.jsonAccessLog to true',
+    );
+  }
+  if (content === undefined) return extraContext.accessLog?.omitQuery ? linesWithoutQuery(extraContext) : text``;
+  const setting = 'accessLog.format';
+  const parts = templateParts({ content, setting, isJson: content.startsWith('{') }, extraContext);
+  // logasap would write "+" before numbers.
+  return linesOf({ 'no option logasap': true, 'log-format': fittedFormat(parts, setting) }, parts);
+}
 
-type Logged = 'requests' | 'streams' | 'passthrough' | 'tcp-services';
-
-/** The directives that make a frontend write JSON to stdout. */
-export function jsonLogDirectives(logged: Logged): SafeText {
-  // A passthrough backend has the name of the Ingress's HTTP backend, after "tls:".
-  const names = `be_name${logged === 'passthrough' ? ',bytes(4)' : ''},map_str(log-names.map)`;
-  const fields = {
-    time: quoted('date,utime(%Y-%m-%dT%H:%M:%SZ)'),
-    client: '"%ci"',
-    ...Object.fromEntries(NAMES.map((key, at) => [key, quoted(`${names},field(${at + 1},/)`)])),
-    ...(logged === 'requests' ? requestFields() : connectionFields()),
-    queue_ms: '%Tw',
-    connect_ms: '%Tc',
-    bytes_received: '%U',
-    bytes_sent: '%B',
-    // The server of a canary has a prefix.
-    endpoint: quoted('srv_name,field(-1,_),json'),
-    frontend: '"%f"',
-    backend: '"%b"',
-    reason: quoted(
-      logged === 'requests' ? `var(${REASON})` : `str(/),concat(,${REASON}),concat(/,txn.unserved),word(1,/)`,
-    ),
-    termination_state: '"%ts"',
-    error: quoted('fc_err_str,regsub(^Success$,),json'),
-  };
-  const members = Object.entries(fields).map(([key, value]) => `"${key}":${value}`);
-  const format = `'{${members.join(',')}}'`;
+/** Makes a frontend write JSON to stdout. */
+export function jsonLogLines(logged: Logged, extraContext: ExtraContext): SafeText {
+  const parts = jsonParts(logged, extraContext);
+  const format = fittedFormat(parts, 'accessLog.fields');
   // HAProxy sends a frontend's notices, such as "Proxy stopped", to the same target as its requests. They are warnings,
   // so the target takes only errors, and all traffic is logged at that level.
-  const directives = directiveLines({
+  const directives = {
     'no log': true,
     log: `stdout len ${MAX_LINE} format raw local0 err`,
     'option log-separate-errors': true,
@@ -68,6 +62,31 @@ export function jsonLogDirectives(logged: Logged): SafeText {
     'no option dontlognull': logged === 'streams' || logged === 'tcp-services',
     'log-format': format,
     'error-log-format': format,
-  });
-  return text`${directives}\n`;
+  };
+  return linesOf(directives, parts);
+}
+
+/** Undefined for HAProxy's own line. */
+function templateOf({ accessLog }: ExtraContext): string | undefined {
+  const format = accessLog?.format ?? 'haproxy';
+  if (format === 'haproxy') return undefined;
+  return format === 'ingress-nginx' ? INGRESS_NGINX : format.trim();
+}
+
+function linesWithoutQuery(extraContext: ExtraContext): SafeText {
+  const own = defaultLinesOf(extraContext).filter((line) => OWN_FORMAT.test(line));
+  const leaking = own.find((line) => WRITES_QUERY.test(line));
+  if (leaking !== undefined) {
+    throw new Error(
+      `extraContext.defaults has "${leaking}", which logs the query although extraContext.accessLog.omitQuery is set; ` +
+        'write a log-format that has the path as %HP, or remove one of the two settings',
+    );
+  }
+  if (own.length > 0 || extraContext.defaults?.['option httplog'] === false) return text``;
+  return linesOf({ 'log-format': `'${HTTPLOG_WITHOUT_QUERY}'` }, [protocol()]);
+}
+
+function linesOf(directives: Directives, values: Pick<Part, 'rules'>[]): SafeText {
+  const rules = values.flatMap((one) => one.rules ?? []).map((rule): [string, true] => [rule, true]);
+  return text`${directiveLines({ ...directives, ...Object.fromEntries(rules) })}\n`;
 }

@@ -16,6 +16,8 @@ export interface Snippets extends FeatureSnippets {
   'log-requests': { scheme: LogFormat };
   'log-connections': { frontend: 'streams' | 'passthrough' | 'tcp-services' };
   'log-reasons': undefined;
+  'unlogged-objects': undefined;
+  'unlogged-routes': undefined;
   'log-unserved': { prefix?: string };
   'trace-requests': {
     sampledPerMillion: number;

@@ -57,13 +57,15 @@ export class ChartValues {
 
   /**
    * Without two things that say nothing about any Ingress. The local HAProxy may lack a cipher of the TLS directives.
-   * And `routeMetrics` needs files that a configuration has only if it was loaded with that setting.
+   * And `routeMetrics` and `accessLog` need files that a configuration has only if it was loaded with them.
    */
   trialSettings(): object {
     const settings = this.get(['extraContext']);
     if (!isRecord(settings)) return {};
     const directives = Object.entries(isRecord(settings['global']) ? settings['global'] : {});
-    const others = Object.fromEntries(Object.entries(settings).filter(([name]) => name !== 'routeMetrics'));
+    const others = Object.fromEntries(
+      Object.entries(settings).filter(([name]) => !['routeMetrics', 'accessLog'].includes(name)),
+    );
     return { ...others, global: Object.fromEntries(directives.filter(([name]) => !name.startsWith('ssl-'))) };
   }
 }

@@ -4,6 +4,7 @@ import type { Controller } from './controller.js';
 import { FRONTEND_KEYS } from './frontend-keys.js';
 import { NOT_BUFFERED } from './ignored.js';
 import { booleanOf, NGINX_PREFIX } from './ingress.js';
+import { LOG_KEYS, setDefaultLogFormat } from './log-keys.js';
 import { flagOf, ifChanged, listOf, NETWORKS, networksOf, onlyValue, type Translation, when } from './translation.js';
 
 const SECONDS = [/^[1-9]\d{0,5}$/, 'a whole number of seconds'] as const;
@@ -105,6 +106,7 @@ const trustedRanges: Translation = ({ value, settings }) => {
 
 const KEYS: Readonly<Record<string, Translation>> = {
   ...FRONTEND_KEYS,
+  ...LOG_KEYS,
 
   'proxy-body-size': when(...SIZE, asAnnotation),
   'proxy-connect-timeout': when(...SECONDS, asAnnotation),
@@ -173,7 +175,6 @@ const KEYS: Readonly<Record<string, Translation>> = {
   'allow-cross-namespace-resources': onlyValue('false', 'only auth-tls-secret can name another namespace'),
   'strict-validate-path-type': onlyValue('false', 'a path of any type can have the characters of an expression'),
   'proxy-http-version': onlyValue('1.1', 'requests are sent with HTTP/1.1'),
-  'log-format-upstream': () => unsupported('write the format for HAProxy in extraContext.defaults.log-format'),
   'use-http2': ifChanged(true, () => unsupported('HTTPS always offers HTTP/2')),
   'generate-request-id': ifChanged(true, () => unsupported('X-Request-ID is always set')),
 };
@@ -201,6 +202,7 @@ const OPTIONS: Readonly<Record<string, RegExp>> = {
 const RESTRICTS = /snippet$|modsecurity|^block-|^global-rate-limit|^plugins$/;
 
 export function translateConfigMap({ settings, referenced }: Controller, values: ChartValues): void {
+  setDefaultLogFormat(values);
   for (const [key, text] of [...settings].sort(([a], [b]) => a.localeCompare(b, 'en'))) {
     const value = text.trim();
     const translate = Object.hasOwn(KEYS, key) ? (KEYS[key] ?? other) : other;
@@ -215,6 +217,6 @@ const other: Translation = ({ key, value, settings }) => {
   const isOff = (text = ''): boolean => /^(false|off|)$/i.test(text.trim());
   const isUnused = Object.entries(OPTIONS).some(([name, option]) => option.test(key) && isOff(settings.get(name)));
   if (TUNING.test(key) || isUnused || isOff(value)) return UNNEEDED;
-  if (/(^|-)log(-|$)/.test(key)) return unsupported('HAProxy writes its own logs; see extraContext.jsonAccessLog');
+  if (/(^|-)log(-|$)/.test(key)) return unsupported('HAProxy writes its own logs; see extraContext.accessLog');
   return RESTRICTS.test(key) ? unsupported('is not enforced, and may restrict access') : unsupported();
 };

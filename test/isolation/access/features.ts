@@ -36,7 +36,7 @@ const EXAMPLES = `
   auth-signin-redirect-param auth-tls-error-page auth-tls-pass-certificate-to-upstream auth-tls-verify-depth auth-type
   body-length-required body-size-max canary canary-by-cookie canary-by-header canary-by-header-pattern
   canary-by-header-value config-backend cors-allow-credentials cors-allow-headers cors-allow-methods cors-allow-origin
-  cors-expose-headers cors-max-age enable-cors force-ssl-redirect from-to-www-redirect hsts
+  cors-expose-headers cors-max-age enable-access-log enable-cors force-ssl-redirect from-to-www-redirect hsts
   limit-connections limit-exempt-source-range load-balance permanent-redirect-code proxy-buffer-size
   proxy-cookie-domain proxy-cookie-path proxy-headers proxy-read-timeout proxy-redirect-from proxy-redirect-to
   proxy-send-timeout proxy-ssl-server-name proxy-ssl-verify rate-limit-burst-multiplier rate-limit-shared response-headers

@@ -27,6 +27,7 @@ const OTHERS = {
   responseHeaders: { set: { 'X-Cluster': 'test' } },
   destinations: { requireGrants: true },
   canaryBackends: false,
+  accessLog: { format: 'ingress-nginx', omitQuery: true },
 };
 
 /** Equal for the histories that have the same settings. */
