@@ -1270,7 +1270,7 @@ spec:
           format:
             description: The [line](access-log.md#formats) of a request without `jsonAccessLog`. It is `haproxy`, `ingress-nginx`, or a line with variables.
             type: string
-            pattern: '^(haproxy|ingress-nginx|(?=.*\$)[ -&(-\[\]-~]+)$'
+            pattern: '^(haproxy|ingress-nginx|[ -#%&(-\[\]-~]*\$[ -&(-\[\]-~]+)$'
             maxLength: 2048
             x-implied: haproxy
             x-fix: give haproxy, ingress-nginx, or one line of at most 2048 ASCII characters with variables such as $status, and without single quotes or backslashes

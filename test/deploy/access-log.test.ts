@@ -24,8 +24,10 @@ it.each<[object, string]>([
   expect(() => logSettings(checkedSettings(extraContext))).toThrow(message);
 });
 
-const linesFor = (extraContext: object): string =>
-  String(loadModule<typeof Format>('logs/format').requestLogLines(checkedSettings(extraContext)));
+const logLinesWith = async (extraContext: object): Promise<string[]> => {
+  const files = await renderCluster([ingressClass], extraContext);
+  return files.get('haproxy.cfg')?.match(/^ {2}(log-format |.*txn\.log_).*/gm) ?? [];
+};
 const withFields = (fields: object, more = {}): object => ({ jsonAccessLog: true, accessLog: { fields, ...more } });
 const manyFields = Object.fromEntries(Array.from({ length: 30 }, (_, at) => [`f${at}`, `$http_x_${at}`]));
 const jwtProviders = { login: { issuer: 'https://login.test', header: 'X-Proof' } };
@@ -48,22 +50,24 @@ it.each<[object, string]>([
   [{ accessLog: { format: '{"a":$http_x_a}' } }, 'has $http_x_a outside a JSON string'],
   [{ accessLog: { omitQuery: true }, defaults: { 'log-format': '"%ci %{+Q}r"' } }, 'which logs the query'],
 ])('refuses the format of %#: %j', (extraContext, message) => {
-  expect(() => linesFor(extraContext)).toThrow(message);
+  const { requestLogLines } = loadModule<typeof Format>('logs/format');
+  expect(() => requestLogLines(checkedSettings(extraContext))).toThrow(message);
 });
 
-it("adds no line by default, or to an operator's format without the query", () => {
-  expect(linesFor({})).toBe('');
-  expect(linesFor({ accessLog: { omitQuery: true }, defaults: { 'log-format': '"%ci %HP %rc"' } })).toBe('');
+it("keeps an operator's format that has no query", async () => {
+  const defaults = { 'option httplog': false, 'log-format': '"%ci %HP %rc"' };
+  expect(await logLinesWith({ accessLog: { omitQuery: true }, defaults })).toEqual(['  log-format "%ci %HP %rc"']);
 });
 
-it('has the variables that migrate carries over, and keeps checks scoped with them', () => {
+it('has the variables that migrate carries over, and keeps checks scoped with them', async () => {
   const { variables, ALIASES } = loadModule<typeof Variables>('logs/variables');
   const all = Object.entries(variables());
   expect([...NUMBERS].sort()).toEqual(all.flatMap(([name, { type }]) => (type === 'number' ? name : [])).sort());
   expect([...NUMBERS, ...TEXTS].sort()).toEqual([...all.map(([name]) => name), ...Object.keys(ALIASES)].sort());
   const format = [...NUMBERS, ...TEXTS, 'sent_http_a'].map((name) => `$${name}`).join(' ');
   const references = new References();
-  const lines = linesFor({ accessLog: { format } }).trim().split('\n');
+  const lines = await logLinesWith({ accessLog: { format } });
+  expect(lines.join()).toContain('txn.log_sent_http_a');
   for (const line of lines) readDirective(splitWords(line) ?? [], references);
   expect(references).toMatchObject({ isUnderstood: true, isIndirect: false });
 });

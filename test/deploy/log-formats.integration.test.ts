@@ -1,12 +1,13 @@
 import { connect } from 'node:net';
 import { describe, expect, it } from '@jest/globals';
 import { NUMBERS, TEXTS } from '../../src/tools/migrate/log-format.js';
-import { ingress, ingressClass, rule, service } from '../support/objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { until } from '../support/until.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from './gateway-objects.js';
 import { LiveSite } from './live-site.js';
 import { type Seen, startOrigin } from './origin.js';
 import { send } from './site.js';
+import { issue } from './tls-objects.js';
 
 /** The fields of ingress-nginx's line. No text may hold a quote, and no other field a space. */
 const NGINX_LINE = new RegExp(
@@ -20,7 +21,7 @@ const SECONDS = expect.stringMatching(/^\d\.\d{3}$/);
 const REFERER = 'https://from.test/page?token=secret';
 const FLOOD = '"\xff\\'.repeat(400);
 
-const [site, origin] = await Promise.all([LiveSite.create(), startOrigin('web')]);
+const [site, origin, pair] = await Promise.all([LiveSite.create(), startOrigin('web'), issue('shop', ['tls.test'])]);
 const at = (host: string, name = 'web'): object => ({ rules: [rule(host, ['Prefix', '/', name])] });
 const annotated = <T extends { metadata: object }>(object: T, annotations: object): T => ({
   ...object,
@@ -34,6 +35,8 @@ const objects = [
   ...service('shop', 'next', origin.port),
   ...service('shop', 'down'),
   ingress('shop', 'front', { ingressClassName: 'nginx', ...at('shop.test') }),
+  tlsSecret('shop/tls', pair),
+  ingress('shop', 'tls', { ...at('tls.test'), tls: [{ hosts: ['tls.test'], secretName: 'tls' }] }),
   ingress('shop', 'down', at('down.test', 'down')),
   ingress('shop', 'stable', at('canary.test')),
   ingress('shop', 'next', at('canary.test', 'next'), { canary: 'true', 'canary-weight': '100' }),
@@ -167,12 +170,15 @@ it('adds fields to the JSON log, and keeps the line whole', async () => {
   const fields = {
     ...Object.fromEntries(names.map((name) => [name, `$http_x_${name}`])),
     ...{ query: '$args', type: '$sent_http_content_length bytes', protocol: '$server_protocol' },
+    tls: '$scheme $ssl_protocol $ssl_server_name',
   };
   await deploy({ jsonAccessLog: true, accessLog: { fields } });
   expect(JSON.parse(await logged('/p?q=1?2', { 'x-a': '","status":1', host: 'down.test' }))).toMatchObject({
     ...{ path: '/p', query: 'q=1?2', a: '","status":1', b: '', status: 503, protocol: 'HTTP/1.1' },
     type: expect.stringMatching(/^\d+ bytes$/),
   });
+  await send({ host: 'tls.test', ca: pair.cert }, site.ports.https);
+  await until(() => site.master.printed().includes('"tls":"https TLSv1.3 tls.test"'), 5000, 'the facts of TLS');
   const headers = ['referer', 'user-agent', ...names.map((name) => `x-${name}`)].map((name) => [name, FLOOD]);
   const line = await logged(`/${'"'.repeat(500)}?${'"'.repeat(500)}`, Object.fromEntries(headers));
   expect(JSON.parse(line)).toMatchObject({ f: expect.stringMatching(/^("\xff\\){6}/), protocol: 'HTTP/1.1' });
