@@ -62,7 +62,7 @@ export const IGNORABLE_SETTINGS = [
 export const UNPROTECTIVE_SETTINGS: readonly string[] = [
   ...IGNORABLE_SETTINGS,
   ...['compression', 'errorPages', 'errorPageService', 'http3', 'jsonAccessLog', 'publishNodeAddresses'],
-  ...['requestId', 'zoneAwareRouting'],
+  ...['accessLog', 'requestId', 'zoneAwareRouting'],
 ];
 
 export const HOST_OWNERSHIP = {

@@ -1250,6 +1250,7 @@ spec:
         - ingresses
       whenAnySetting:
         - jsonAccessLog
+        - accessLog
         - routeMetrics
         - routeStatuses
         - ingressNginxMetrics
@@ -1269,6 +1270,7 @@ spec:
         - gateways
       whenAnySetting:
         - jsonAccessLog
+        - accessLog
         - routeMetrics
         - routeStatuses
         - ingressNginxMetrics
@@ -1333,6 +1335,7 @@ spec:
       kind: map
       whenAnySetting:
         - jsonAccessLog
+        - accessLog
         - routeMetrics
         - routeStatuses
         - ingressNginxMetrics
@@ -1478,6 +1481,7 @@ spec:
       port: 8445
       timeoutMs: 70
     jsonAccessLog: false
+    accessLog: {}
     routeMetrics: false
     latencySamplePercent: 10
     routeStatuses: false
@@ -1576,6 +1580,11 @@ settings:
     - extraContext.sharedLimits.port
     - extraContext.sharedLimits.timeoutMs
     - extraContext.jsonAccessLog
+    - extraContext.accessLog
+    - extraContext.accessLog.format
+    - extraContext.accessLog.fields
+    - extraContext.accessLog.omitQuery
+    - extraContext.accessLog.allowOptOut
     - extraContext.routeMetrics
     - extraContext.latencySamplePercent
     - extraContext.routeStatuses
@@ -1672,6 +1681,7 @@ settings:
     - status
     - sharedLimits
     - jsonAccessLog
+    - accessLog
     - routeMetrics
     - latencySamplePercent
     - routeStatuses
@@ -1836,6 +1846,14 @@ settings:
           port: {}
           timeoutMs: {}
       jsonAccessLog: {}
+      accessLog:
+        isClosed: true
+        fields:
+          format: {}
+          fields:
+            entry: {}
+          omitQuery: {}
+          allowOptOut: {}
       routeMetrics: {}
       latencySamplePercent: {}
       routeStatuses: {}
@@ -2387,6 +2405,8 @@ snippets:
     - log-requests
     - log-connections
     - log-reasons
+    - unlogged-objects
+    - unlogged-routes
     - log-unserved
     - trace-requests
     - route-metrics

@@ -57,14 +57,14 @@ export class ChartValues {
 
   /**
    * Without two things that say nothing about any Ingress. The local HAProxy may lack a cipher of the TLS directives.
-   * And `routeMetrics` needs files that a configuration has only if it was loaded with that setting.
+   * And the settings of metrics and of the log need files that a configuration has only if it was loaded with them.
    */
   trialSettings(): object {
     const settings = this.get(['extraContext']);
     if (!isRecord(settings)) return {};
     const directives = Object.entries(isRecord(settings['global']) ? settings['global'] : {});
     const others = Object.fromEntries(
-      Object.entries(settings).filter(([name]) => !['routeMetrics', 'ingressNginxMetrics'].includes(name)),
+      Object.entries(settings).filter(([name]) => !['routeMetrics', 'ingressNginxMetrics', 'accessLog'].includes(name)),
     );
     return { ...others, global: Object.fromEntries(directives.filter(([name]) => !name.startsWith('ssl-'))) };
   }
