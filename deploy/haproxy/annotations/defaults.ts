@@ -16,31 +16,46 @@ import { nginxRow, ownRow } from './table.js';
 export function withDefaultAnnotations<T extends Instance>(instance: T, nginx = false): T {
   const { item } = instance;
   const defaults = defaultsOf(instance, nginx);
-  if (Object.keys(defaults).length === 0) return instance;
-  const annotations = isExemptSolver(instance, nginx) ? {} : { ...item.metadata.annotations, ...defaults };
+  const isExempt = isExemptSolver(instance, nginx);
+  if (!isExempt && Object.keys(defaults).length === 0) return instance;
+  const annotations = isExempt ? {} : { ...item.metadata.annotations, ...defaults };
   return { ...instance, item: { ...item, metadata: { ...item.metadata, annotations } } };
 }
 
 /**
- * Whether only a default access rule would keep a certificate authority from this Ingress. It is then served like a solver
- * in an application's Ingress, so that no rewrite can turn a challenge into another request.
+ * Whether only the operator's access rules would keep a certificate authority from this Ingress or route. It is then served
+ * like a solver in an application's Ingress, so that no rewrite can turn a challenge into another request.
  */
 export function isExemptSolver(instance: Instance, nginx = false): boolean {
   return (
-    accessAnnotationKeys(defaultsOf(instance, nginx)).length > 0 &&
+    hasOperatorRule(instance, nginx) &&
     isAcmeSolver(instance) &&
     accessAnnotationKeys(instance.item.metadata.annotations).length === 0
   );
 }
 
-function defaultsOf({ item, extraContext }: Instance, nginx: boolean): Record<string, string> {
-  const own = item.metadata.annotations ?? {};
-  const isRead = (key: string): boolean => nginx || isOwn(key);
-  const isSet = (key: string): boolean => isRead(key) && (own[key] ?? null) !== null;
-  const defaults = Object.entries(extraContext.defaultAnnotations ?? {}).filter(
-    ([key]) => isRead(key) && keysOfRow(key)?.some(isSet) === false,
+/** Whether the object gets the global authentication, or a default annotation that restricts access, without asking for it. */
+function hasOperatorRule(instance: Instance, nginx: boolean): boolean {
+  const { extraContext, renderSubject } = instance;
+  if (extraContext.externalAuth?.global?.url && !setsRow(instance, `${PREFIX}enable-global-auth`, nginx)) return true;
+  return renderSubject.alias === 'ingresses' && accessAnnotationKeys(defaultsOf(instance, nginx)).length > 0;
+}
+
+function defaultsOf(instance: Instance, nginx: boolean): Record<string, string> {
+  const defaults = Object.entries(instance.extraContext.defaultAnnotations ?? {}).filter(
+    ([key]) => isRead(key, nginx) && setsRow(instance, key, nginx) === false,
   );
   return Object.fromEntries(defaults);
+}
+
+/** Whether the object sets the row of this key, under a name that its class reads. Undefined if no row has the key. */
+function setsRow({ item }: Instance, key: string, nginx: boolean): boolean | undefined {
+  const own = item.metadata.annotations ?? {};
+  return keysOfRow(key)?.some((name) => isRead(name, nginx) && (own[name] ?? null) !== null);
+}
+
+function isRead(key: string, nginx: boolean): boolean {
+  return nginx || isOwn(key);
 }
 
 /** Refuses the configuration for a default that every Ingress would be denied for. */

@@ -4,14 +4,26 @@ import type { Instance } from './instance.js';
 import type { Ingress } from './kubernetes.js';
 import { isChallengePath } from './url-paths.js';
 
-/** An object that cert-manager creates for an HTTP-01 challenge. The certificate authority cannot sign in. */
+/** Whether an object looks like those that cert-manager creates for an HTTP-01 challenge. */
 export function isAcmeSolver({ item, renderSubject }: Instance): boolean {
-  const { spec } = item as Ingress;
-  const paths =
-    renderSubject.alias === 'ingresses'
-      ? listOf(spec?.rules).flatMap((rule) => listOf(rule?.http?.paths).map((path) => path?.path))
-      : listOf((item as HttpRoute).spec?.rules).flatMap((rule) =>
-          rule?.matches?.length ? rule.matches.map((match) => match?.path?.value) : ['/'],
-        );
-  return !spec?.defaultBackend && paths.length > 0 && paths.every((path) => isChallengePath(String(path)));
+  return renderSubject.alias === 'ingresses' ? isSolverIngress(item as Ingress) : isSolverRoute(item as HttpRoute);
+}
+
+function isSolverIngress({ spec }: Ingress): boolean {
+  const paths = listOf(spec?.rules).flatMap((rule) => listOf(rule?.http?.paths).map((path) => path?.path));
+  return !spec?.defaultBackend && areChallenges(paths);
+}
+
+/** A filter could turn a challenge into another request. */
+function isSolverRoute({ spec }: HttpRoute): boolean {
+  const rules = listOf(spec?.rules);
+  const paths = rules.flatMap((rule) =>
+    rule?.matches?.length ? rule.matches.map((match) => match?.path?.value) : ['/'],
+  );
+  const filterOwners = [...rules, ...rules.flatMap((rule) => listOf(rule?.backendRefs))];
+  return areChallenges(paths) && filterOwners.every((owner) => listOf(owner?.filters).length === 0);
+}
+
+function areChallenges(paths: unknown[]): boolean {
+  return paths.length > 0 && paths.every((path) => isChallengePath(String(path)));
 }

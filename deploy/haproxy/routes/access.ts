@@ -1,6 +1,7 @@
 // The annotations that apply to a route: access rules, limits and external authentication.
 // They have the parsers of an Ingress's annotations.
 import { accessAnnotationKeys } from '../annotations/access.js';
+import { isExemptSolver } from '../annotations/defaults.js';
 import { readAnnotations } from '../annotations/read.js';
 import { ownRow, type Settings } from '../annotations/table.js';
 import { type Instance, rejectAccessRule } from '../common/instance.js';
@@ -59,6 +60,7 @@ export function checkRouteAccess(given: Instance): RouteAccess {
     checkAnnotations(given, kind, CONSEQUENCE, appliesToRoutes),
     checkRoutePolicies(given, kind, CONSEQUENCE),
   ].filter((problem) => problem !== undefined);
+  if (denials.length === 0 && isExemptSolver(given)) return { restricts: false };
   const instance = withRouteAnnotations(given, (type, reason, message, options) => {
     const deny = options && 'deny' in options ? options.deny : undefined;
     if (deny) denials.push({ field: deny.field, message: `${deny.reason}, so requests get a 403; ${deny.fix}` });

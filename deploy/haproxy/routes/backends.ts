@@ -1,5 +1,6 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
 import { type SafeText, text } from 'rendergate';
+import { isExemptSolver } from '../annotations/defaults.js';
 import { backendCopies } from '../backend-tls/identities.js';
 import { routeUpstream, targetOf } from '../backend-tls/upstream.js';
 import type { Backend, Policy, ServiceRef } from '../backend/model.js';
@@ -47,6 +48,7 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
 
 function accessOf(instance: Instance, plan: RoutePlan): Policy | undefined {
   if (plan.blocked) return undefined;
+  if (isExemptSolver(instance)) return { https: { acmeOnly: true } };
   const settings = routeSettings(instance);
   const ignoresCase = plan.rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
   const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));

@@ -2,7 +2,6 @@
 import { fail, text } from 'rendergate';
 import { isReserved } from '../../backend/destinations.js';
 import type { Policy } from '../../backend/model.js';
-import { isAcmeSolver } from '../../common/acme-solver.js';
 import { listOf } from '../../common/fields.js';
 import type { HttpRoute } from '../../common/gateway-api.js';
 import { includesHost } from '../../common/hostnames.js';
@@ -37,7 +36,7 @@ export function externalAuthOf(instance: Instance, settings: Settings): Policy {
         warn(instance, 'AnnotationIgnored', 'enable-global-auth has no effect: no global URL is set', SAME_IN_NGINX);
       return {};
     }
-    if (enableGlobalAuth === false || isAcmeSolver(instance)) return {};
+    if (enableGlobalAuth === false) return {};
   }
   if (!extraContext.lua) {
     const reason = `${authUrl ? 'it' : "the operator's global URL"} needs Lua, which is off in this cluster`;

@@ -12,7 +12,7 @@ export const JWT = {
   annotations: ANNOTATIONS,
   publish: publishTrusts,
   objectPolicy(settings: Settings, instance) {
-    if (!isRequested(instance, settings)) return undefined;
+    if (!isRequested(settings)) return undefined;
     const seconds = settings.jwtClockTolerance;
     const jwt: Jwt = {
       trusts: trustsOf(instance, settings),

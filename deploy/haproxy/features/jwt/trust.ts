@@ -1,5 +1,4 @@
 // Finds the issuers and the keys of an Ingress or a route while it is planned, and publishes them for its backends.
-import { isAcmeSolver } from '../../common/acme-solver.js';
 import { sha256, toJson } from 'rendergate';
 import { spellingsOf } from '../../backend/trusted-headers.js';
 import { planningOf } from '../../common/cells.js';
@@ -7,7 +6,6 @@ import { type Instance, rejectAccessRule, warn } from '../../common/instance.js'
 import { requireScript } from '../../common/lua.js';
 import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
 import { type Annotation, fieldOfRow } from '../../values/annotation.js';
-import { PREFIX } from '../../values/prefixes.js';
 import type { Settings as BasicAuthSettings } from '../basic-auth/annotations.js';
 import type { Unresolved } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
@@ -52,11 +50,8 @@ const OPTIONS = [
   'jwtClaimHeaders',
 ] as const;
 
-export function isRequested(instance: Instance, settings: Settings): boolean {
-  if (settings.blocked || OPTIONS.every((option) => settings[option] === undefined)) return false;
-  // A certificate authority has no token, so the operator's default annotations do not apply to cert-manager's solver.
-  const own = instance.item.metadata.annotations ?? {};
-  return OPTIONS.some((option) => own[PREFIX + ANNOTATIONS[option].name]) || !isAcmeSolver(instance);
+export function isRequested(settings: Settings): boolean {
+  return !settings.blocked && OPTIONS.some((option) => settings[option] !== undefined);
 }
 
 /** Leaves out the sources whose keys cannot be used. */
@@ -72,7 +67,7 @@ export function placesOf(instance: Instance, settings: Settings): Place[] {
 }
 
 export function publishTrusts(settings: Settings, instance: Instance): Unresolved | undefined {
-  if (!isRequested(instance, settings)) return undefined;
+  if (!isRequested(settings)) return undefined;
   const conflict = conflictOf(instance, settings);
   if (conflict) return report(instance, conflict);
   const results = sourcesOf(instance, settings).map((source) => ({ source, found: source.read() }));
