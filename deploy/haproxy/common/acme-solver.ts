@@ -6,7 +6,7 @@ import { isChallengePath } from './url-paths.js';
 
 /** Whether an object looks like those that cert-manager creates for an HTTP-01 challenge. */
 export function isAcmeSolver({ item, renderSubject }: Instance): boolean {
-  return renderSubject.alias === 'ingresses' ? isSolverIngress(item as Ingress) : isSolverRoute(item as HttpRoute);
+  return renderSubject.alias === 'ingresses' ? isSolverIngress(item) : isSolverRoute(item);
 }
 
 function isSolverIngress({ spec }: Ingress): boolean {
