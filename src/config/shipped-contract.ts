@@ -166,7 +166,7 @@ export const INGRESS_PATH = /^([^#/\s]+)\/path\/\d+ ([^|\s]+)\|(\w+)\|(\S+)$/gm;
 
 /** An RFC 5424 message with the structured data of a sampled request. The client's text comes after it. */
 export const REQUEST_REPORT =
-  /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" status="(-?\d+)" ms="(\d+)"(?: steps="([^"]+)" server="([^"]+)" site="([^"]*)")?\]/;
+  /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" status="(-?\d+)" ms="(\d+)"(?: steps="([^"]+)" end="([^"]+)" server="([^"]+)" site="([^"]*)")?\]/;
 
 /** The JSON file with the `endpoint` and any `serviceName` of spans. It exists only while tracing is on. */
 export const TRACING_FILE = 'tracing.json';

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
+import { connect } from 'node:net';
 import { expect, it, jest } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { unsafeLines } from '../../src/check/check-guard.js';
@@ -228,6 +229,8 @@ it('does not credit a dead canary with the answers of the main Service', async (
   await expectTotal('requests_total', { service_name: 'gone', code: '2xx' }, 0);
   await expectTotal(NGINX_REQUESTS, { ingress: 'dead', canary: '', status: '200' }, served);
   await expectTotal(NGINX_REQUESTS, { canary: 'shop-gone-80', status: '200' }, 0);
+  const logged = (): string[] => site.master.printed().match(/"name":"dead".*"service":"web".*"status":200/g) ?? [];
+  await until(() => logged().length === served, 20_000, 'log lines with the main Service');
 });
 
 it('counts each status, and says whether the application or the proxy sent it', async () => {
@@ -249,6 +252,16 @@ it('counts each status, and says whether the application or the proxy sent it', 
   await expectTotal('nginx_ingress_controller_request_duration_seconds_count', { ingress: 'closed' }, 4);
   await expectTotal('nginx_ingress_controller_response_duration_seconds_count', { ingress: 'closed' }, 0);
   await expectTotal('nginx_ingress_controller_response_duration_seconds_count', { ingress: 'coded' }, 6);
+});
+
+it('counts a client that gives up as 499, like NGINX', async () => {
+  const client = connect(site.ports.http, '127.0.0.1');
+  client.write('GET /hold HTTP/1.1\r\nHost: coded.test\r\n\r\n');
+  await until(() => held.length === 1);
+  client.resetAndDestroy();
+
+  await expectTotal('responses_total', { object_name: 'coded', status: '499' }, 1);
+  held.pop()?.end();
 });
 
 it('exports the expiry of each certificate in use, by host', async () => {

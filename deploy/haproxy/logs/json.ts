@@ -1,4 +1,5 @@
 // The fields of the JSON access log.
+import { MAIN_LAST_RESORT_PREFIX } from '../backend/servers.js';
 import { REASON } from '../common/reasons.js';
 import type { ExtraContext } from '../common/settings.js';
 import { escaped, literal, orNothing, type Part } from './line.js';
@@ -19,6 +20,12 @@ const variable = (one: Variable): Part[] => [QUOTE, partOf(one, 'json'), QUOTE];
 const number = (format: string, length = MAX_MILLISECONDS): Part[] => [{ format, length }];
 /** Other fields do not shorten it. */
 const hostName = (expression: string): Part[] => quoted(escaped(expression, host().length, 'json'), host().length);
+
+/** If the main Service has answered for a canary, the name is that of the main backend. */
+const answeringService = (): Variable => ({
+  ...objectName('service', 'be_name,concat(,txn.log_main),regsub(_canary-[^_]*/$,)'),
+  rules: [`http-response set-var(txn.log_main) str(/) if { srv_name -m beg ${MAIN_LAST_RESORT_PREFIX} }`],
+});
 
 const requestFields = (): Fields => ({
   method: variable(method()),
@@ -47,7 +54,7 @@ function shippedFields(logged: Logged): Fields {
     kind: variable(objectName('kind', backend)),
     name: variable(objectName('name', backend)),
     service_namespace: variable(objectName('service_namespace', backend)),
-    service: variable(objectName('service', backend)),
+    service: variable(logged === 'requests' ? answeringService() : objectName('service', backend)),
     ...(logged === 'requests' ? requestFields() : connectionFields()),
     queue_ms: number('%Tw'),
     connect_ms: number('%Tc'),

@@ -28,7 +28,7 @@ const routes = [
     .description('The time until the response begins, so a long download or event stream does not count as slow.')
     .noValue(NEEDS_ROUTE_METRICS),
   graph('Failing routes', 'reqps', `topk(10, ${failures} > 0)`, ROUTE_LEGEND)
-    .description('Requests per second that got a 5xx, or whose client gave up before the response.')
+    .description('Requests per second that got a 5xx or no status.')
     .noValue('No failures, or extraContext.routeMetrics is off'),
 ];
 

@@ -32,7 +32,7 @@ const refusals = rateBy(
 const expiry = 'rendergate_expiry_timestamp_seconds{object_namespace=~"$namespace", reason="CertificateExpired"}';
 const daysLeft = `bottomk(10, min by (object_namespace, object_name) (${expiry}) - time()) / ${DAY_SECONDS}`;
 
-const FAILURE = 'A request fails if it gets a 5xx, or if its client gives up before the response.';
+const FAILURE = 'A request fails if it gets a 5xx or no status. A client that gives up usually counts as a 4xx.';
 const CANARY = "A canary, or each backend of a weighted route, has its own line beside the stable Service's.";
 
 const panels = [

@@ -44,7 +44,7 @@ export class ExactCounts {
     const { reported } = this.#balanceOf(destination);
     reported[at] = (reported[at] ?? 0) + 1;
     const outcome: Outcome = {
-      status: report.status > 0 ? String(report.status) : CLIENT_LEFT,
+      status: report.isAbandoned || report.status < 0 ? CLIENT_LEFT : String(report.status),
       statusClass: STATUS_CLASSES[at] ?? '',
       answeredBy: report.isFromApplication ? 'application' : 'proxy',
       site: report.site,

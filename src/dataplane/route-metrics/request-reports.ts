@@ -4,8 +4,9 @@ import { REQUEST_REPORT } from '../../config/shipped-contract.js';
 export interface RequestReport {
   readonly backend: string;
   readonly server: string;
-  /** -1 if the client left before a response. */
+  /** As HAProxy counts it. If the client left before a response, that can be -1, 400 or 503. */
   readonly status: number;
+  readonly isAbandoned: boolean;
   /** The host as a rule names it, which can be a wildcard. */
   readonly site: string;
   /** From the request's first byte to the response's last. */
@@ -21,7 +22,7 @@ export interface RequestReport {
 export function parseReport(message: string): RequestReport | undefined {
   const match = REQUEST_REPORT.exec(message);
   if (match === null) return undefined;
-  const [, backend = '', status, totalMs, steps = '', server = '', site = ''] = match;
+  const [, backend = '', status, totalMs, steps = '', termination = '', server = '', site = ''] = match;
   // HAProxy logs -1 for a step that did not complete. Templates of release 0.5 log no steps.
   const [request = -1, queue = -1, connect = -1, response = -1] = steps === '' ? [] : steps.split(',').map(Number);
   const total = Number(totalMs);
@@ -30,6 +31,7 @@ export function parseReport(message: string): RequestReport | undefined {
     backend,
     server,
     status: Number(status),
+    isAbandoned: !isFromApplication && termination.startsWith('C'),
     site,
     total: total / 1000,
     firstByte: (isFromApplication ? request + queue + connect + response : total) / 1000,
