@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 import { findProgram } from '../src/check/find-program.js';
 import { RouteMetrics } from '../src/dataplane/route-metrics/route-metrics.js';
@@ -32,7 +33,8 @@ export const PODS = `global\n  nbthread 1\n${DEFAULTS}frontend pods\n  bind :${P
 export const MINIMAL = `global\n  log stdout format raw local0\n${DEFAULTS}  log global\n  option httplog
 listen proxy\n  bind :${HTTP_PORT}\n`;
 
-type LoadName = 'minimal' | 'small' | 'large' | 'ingress' | 'metrics' | 'route' | 'header' | 'fewHeaders';
+type LoadName =
+  'minimal' | 'small' | 'large' | 'ingress' | 'metrics' | 'exactMetrics' | 'route' | 'header' | 'fewHeaders';
 
 export interface Load {
   readonly output: string;
@@ -215,6 +217,8 @@ async function requestRate(load: Load): Promise<number> {
   const proxy = await startHaproxy(load.output, { socket, variables: { RENDERGATE_MASTER_SOCKET: socket } });
   try {
     await registry.metrics();
+    // HAProxy tries once a second to connect to the collector, which has only now begun to listen.
+    if (metrics) await delay(1500);
     if (load.isCanary) await verifyHeaderMatch(load);
     const { perSecond } = await runWrk(`http://127.0.0.1:${load.port}`, ['-s', join(directory, 'requests.lua')]);
     if (metrics && !(await registry.metrics()).includes('_seconds_count{')) throw new Error('no latency was sampled');
