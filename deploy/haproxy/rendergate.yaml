@@ -1405,6 +1405,10 @@ spec:
             description: Refuses an ExternalName or a hand-made EndpointSlice that [leads to another namespace's Service or Pod](backends.md#destinations), unless a ReferenceGrant there permits it. Recommended with [host ownership](../guides/host-ownership.md).
             type: boolean
             x-implied: false
+          routeExternalNames:
+            description: Lets HTTPRoutes and GRPCRoutes forward to [ExternalName Services](backends.md#externalname-services). It needs `requireGrants`, and the Pod and Service networks in `deniedNetworks`.
+            type: boolean
+            x-implied: false
           deniedNetworks:
             description: More addresses to refuse. With `requireGrants`, Services that the namespace may reach are exempt.
             type: array

@@ -1,12 +1,14 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type * as Table from '../../deploy/haproxy/annotations/table.js';
+import type * as Equivalents from '../../deploy/haproxy/routes/equivalents.js';
 import type { Annotation } from '../../deploy/haproxy/values/annotation.js';
 import type * as Prefixes from '../../deploy/haproxy/values/prefixes.js';
 import { PROJECT_ROOT } from './paths.js';
 import { loadModule } from './load-module.js';
 
 const { allRows } = loadModule<typeof Table>('annotations/table');
+const { equivalentOnRoutes } = loadModule<typeof Equivalents>('routes/equivalents');
 const { PREFIX } = loadModule<typeof Prefixes>('values/prefixes');
 
 export const ALL_ROWS = allRows().sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -18,7 +20,7 @@ export function annotationsPage(): string {
 
 <!-- Generated from deploy/haproxy/features by "npm run manifests". Do not edit. -->
 
-Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths. Values are strings, so quote numbers and booleans.
+Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths, and its entry says what [an HTTPRoute](gateway-api.md#annotations) uses. Values are strings, so quote numbers and booleans.
 A timeout, interval, tolerance or slow start can have several units, as in \`1m30s\`.
 
 An invalid value is denied. The denial lists the object's other invalid values too, each with its fix.
@@ -31,7 +33,17 @@ For the annotations of other controllers, see [ingress-nginx compatibility](ingr
 ${ANNOTATION_ROWS.map(section).join('\n')}`;
 }
 
-function section({ name, description, expected, example }: Annotation): string {
+/** Throws for an annotation whose author has not decided this. */
+export function onRoutes({ name, appliesToRoutes }: Annotation): string {
+  // Host ownership reads `delegate-hosts` itself.
+  if (appliesToRoutes === true || name === 'delegate-hosts') return 'It works on routes too.';
+  const equivalent = equivalentOnRoutes(name);
+  if (equivalent === undefined) throw new Error(`set appliesToRoutes for ${name}, or list it in routes/equivalents.ts`);
+  return 'use' in equivalent ? `With routes, use ${equivalent.use}.` : `Routes lack it, because ${equivalent.because}.`;
+}
+
+function section(row: Annotation): string {
+  const { name, description, expected, example } = row;
   const yaml = stringify({ [PREFIX + name]: example }, { version: '1.1', lineWidth: 0 });
-  return `## ${name}\n\n${description}\n\nValue: ${expected}.\n\n\`\`\`yaml\n${yaml}\`\`\`\n`;
+  return `## ${name}\n\n${description}\n\nValue: ${expected}.\n\n${onRoutes(row)}\n\n\`\`\`yaml\n${yaml}\`\`\`\n`;
 }

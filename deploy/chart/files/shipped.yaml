@@ -1604,6 +1604,7 @@ settings:
     - extraContext.defaultAnnotations
     - extraContext.destinations
     - extraContext.destinations.requireGrants
+    - extraContext.destinations.routeExternalNames
     - extraContext.destinations.deniedNetworks
     - extraContext.destinations.exemptNetworks
     - extraContext.hostOwnership
@@ -1882,6 +1883,7 @@ settings:
         isClosed: true
         fields:
           requireGrants: {}
+          routeExternalNames: {}
           deniedNetworks:
             entry: {}
           exemptNetworks:

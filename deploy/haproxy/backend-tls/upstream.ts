@@ -1,11 +1,13 @@
 // What every route, mirror and authentication check needs to reach a Service port that may have a BackendTLSPolicy.
 import type { BackendTls, ClientIdentity, ServiceRef, Target, Upstream } from '../backend/model.js';
 import type { ServerBudget } from '../backend/server-budget.js';
-import { findTcpPort, lookUpServers } from '../backend/servers.js';
+import { findTcpPort } from '../backend/servers.js';
 import { emptyUpstream, type Protocol, upstreamOf } from '../backend/upstream.js';
 import { ownerOf } from '../common/claims.js';
 import { isName } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
+import type { Settings } from '../features/upstream/annotations.js';
+import { chosenServers } from '../features/upstream/feature.js';
 import { identityFile, UNUSABLE_IDENTITY } from '../gateway/tls/client-certificate.js';
 import { targetKey } from './targets.js';
 
@@ -47,9 +49,10 @@ export function routeUpstream(
   budget: ServerBudget,
   protocol: Protocol,
   identity?: ClientIdentity,
+  settings: Settings = {},
 ): Upstream {
   const [target, tls] = [targetOf(service), service.tls];
-  const { servers, draining } = lookUpServers(budget.reader(), target);
+  const { servers, draining } = chosenServers(budget.reader(), target, settings);
   if (!tls) return budget.add({ ...upstreamOf(instance, target, servers, protocol), draining });
   if (identity === UNUSABLE_IDENTITY) {
     return { ...emptyUpstream(target), problem: "the Gateway's client certificate cannot be used" };

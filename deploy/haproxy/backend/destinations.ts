@@ -33,6 +33,16 @@ export const UNREACHABLE = '255.255.255.255';
 const CONTROLLER = 'endpointslice-controller.k8s.io';
 const MAX_FOLLOWED = 16;
 
+/** Without both rules, an ExternalName Service would let a route reach another namespace without a ReferenceGrant. */
+export function checkDestinations({ destinations }: ExtraContext): void {
+  if (!destinations?.routeExternalNames) return;
+  if (destinations.requireGrants && listOf(destinations.deniedNetworks).length > 0) return;
+  throw new Error(
+    'extraContext.destinations.routeExternalNames would let routes get around ReferenceGrants; ' +
+      "also set requireGrants to true, and list the cluster's Pod and Service networks in deniedNetworks",
+  );
+}
+
 export function exemptNetworksOf({ destinations, externalAuth }: ExtraContext): string[] {
   return [...listOf(destinations?.exemptNetworks), ...listOf(externalAuth?.exemptNetworks)];
 }

@@ -39,7 +39,12 @@ export interface DeclaredSettings {
   nameservers?: string[];
   unsupportedAccessRules?: string;
   defaultAnnotations?: Record<string, string>;
-  destinations?: { requireGrants?: boolean; deniedNetworks?: string[]; exemptNetworks?: string[] };
+  destinations?: {
+    requireGrants?: boolean;
+    routeExternalNames?: boolean;
+    deniedNetworks?: string[];
+    exemptNetworks?: string[];
+  };
   hostOwnership?: { mode?: string; grants?: Record<string, string[]>; solverNamespaces?: string[] };
   allowSslPassthrough?: boolean;
   defaultCertificate?: string;
@@ -143,7 +148,7 @@ export const DEFAULTS = {
   nameservers: [] as never[],
   unsupportedAccessRules: 'deny',
   defaultAnnotations: {},
-  destinations: { requireGrants: false },
+  destinations: { requireGrants: false, routeExternalNames: false },
   hostOwnership: { mode: 'none' },
   allowSslPassthrough: true,
   defaultCertificate: '',

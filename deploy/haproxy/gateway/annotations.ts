@@ -1,12 +1,13 @@
 // The annotations that have no effect on a Gateway or a route, and the access rules that cannot be enforced there.
 import { accessAnnotationKeys } from '../annotations/access.js';
-import { featureOfName, isForeign, isNeutral, isOptOut } from '../annotations/foreign.js';
+import { equivalentOf, featureOfName, isForeign, isNeutral, isOptOut } from '../annotations/foreign.js';
 import { misnamedRules, rejectMisnamedRule } from '../annotations/misnamed.js';
 import { checkMisplacedAnnotations } from '../annotations/misplaced.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
+import { equivalentOnRoutes } from '../routes/equivalents.js';
 import { isOwn, PREFIX } from '../values/prefixes.js';
 import { unknownFields } from './unknown-fields.js';
 
@@ -64,7 +65,7 @@ function checkAnnotationKeys(
   const rejected: Restriction[] = [];
   for (const key of access) {
     if (isOwn(key) || instance.extraContext.unsupportedAccessRules !== 'warn') {
-      const fix = misnamed.get(key)?.fix ?? FIX;
+      const fix = misnamed.get(key)?.fix ?? replacementOf(key, kind) ?? FIX;
       // A new Gateway or GatewayClass must not be denied for an object that it makes this controller's.
       rejectAccessRule(instance, annotationPath(key), reason, { fix, ownChangesOnly: true }, consequence);
       rejected.push({ field: annotationPath(key), message: `${reason}, so ${consequence}; ${fix}` });
@@ -76,7 +77,16 @@ function checkAnnotationKeys(
     const rule = misnamed.get(key);
     const warning = isOwn(key) ? 'AnnotationIgnored' : 'ForeignAnnotation';
     if (rule) rejectMisnamedRule(instance, rule);
-    else warn(instance, warning, `${key} has no effect on ${kind}s; remove it`);
+    else warn(instance, warning, `${key} has no effect on ${kind}s; ${replacementOf(key, kind) ?? 'remove it'}`);
   }
   return rejected[0];
+}
+
+/** What does the annotation's work on this kind, as a fix. */
+function replacementOf(key: string, kind: string): string | undefined {
+  const row = kind === 'HTTPRoute' ? equivalentOf(key) : undefined;
+  if (!row) return undefined;
+  if (row.appliesToRoutes && !row.isNginxOnly) return `use ${PREFIX}${row.name}`;
+  const equivalent = equivalentOnRoutes(row.name);
+  return equivalent && 'use' in equivalent ? `use ${equivalent.use.replaceAll('`', '')}` : undefined;
 }

@@ -17,7 +17,6 @@ import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
 import { publishClientAuth } from './tls/client-auth.js';
 import { requireErrorPages } from './backends/error-pages.js';
-import { warnAboutHeaderSize } from './header-size.js';
 import { readAliases } from './hosts/aliases.js';
 import { hasWholeHost, mayServe, permittedRules } from './hosts/ownership.js';
 import { withImplicitDefault } from './backends/implicit-default.js';
@@ -45,7 +44,6 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   const settings = readAnnotations(annotated, nginx);
   if (checkIngressPolicies(instance)) settings.blocked = true;
   warnAboutUnusedRouting(instance, settings);
-  warnAboutHeaderSize(instance, settings);
   const requested = readRules(instance, settings);
   if (settings.canary) return publishCanary(instance, settings, requested, rank);
   checkPathsFit(instance, settings, requested);

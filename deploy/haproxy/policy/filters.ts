@@ -10,6 +10,7 @@ import { FEATURES } from '../features/table.js';
 import { attemptTimeout, readTimeouts } from '../features/timeouts/filter.js';
 import { readRetry } from '../features/timeouts/retry.js';
 import { filterOfType } from './filter-table.js';
+import { warnAboutVariables } from './literal-variables.js';
 
 interface GivenFilter {
   type: string;
@@ -34,8 +35,9 @@ export function readFilters(
 
   const filters: Filters = {};
   const types = given.map(({ type }) => type);
-  for (const { filter, settings, field } of given) {
+  for (const { type, filter, settings, field } of given) {
     filter.read(settings, filters, { instance, field, types, report });
+    warnAboutVariables(instance, type, settings, field);
     if (filters.path?.isPrefix) checkPrefixMatches(listOf(rule?.matches), `${field}.path`, report);
     const [bytes, limit] = [
       addedBytes(filters),

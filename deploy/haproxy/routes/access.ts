@@ -1,5 +1,4 @@
-// The annotations that apply to a route: access rules, limits and external authentication.
-// They have the parsers of an Ingress's annotations.
+// The annotations that apply to a route. They have the parsers of an Ingress's annotations.
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { isExemptSolver } from '../annotations/defaults.js';
 import { readAnnotations } from '../annotations/read.js';

@@ -24,14 +24,16 @@ const READABLE_NAME_LENGTH = 100;
 /**
  * The Service port of a backendRef, with the TLS of its BackendTLSPolicy. If the route cannot use it, adds to
  * `unresolved` and returns undefined.
+ * @param mayBeExternal Whether the caller can reach an ExternalName Service.
  */
 export function resolveBackendRef(
   instance: RouteInstance,
   ref: HttpBackendRef,
   field: string,
   unresolved: RouteProblem[],
+  mayBeExternal = false,
 ): ServiceRef | undefined {
-  const service = resolveServicePort(instance, ref, field, unresolved);
+  const service = resolveServicePort(instance, ref, field, unresolved, mayBeExternal);
   const found = service && backendTlsOf(instance, service);
   if (!found) return service;
   if (found.tls) return { ...service, tls: found.tls };
@@ -42,10 +44,11 @@ export function resolveBackendRef(
 
 /** Ignores BackendTLSPolicies, so it is only for TLS that is passed through. */
 export function resolveServicePort(
-  { resources, shared, renderSubject }: RouteInstance,
+  { resources, shared, renderSubject, extraContext }: RouteInstance,
   ref: HttpBackendRef,
   field: string,
   unresolved: RouteProblem[],
+  mayBeExternal = false,
 ): ServiceRef | undefined {
   const invalid = (reason: string, cause: string, fix: string, isOwn = false): undefined =>
     void unresolved.push({ field, reason, message: `${cause} (HTTP 500); ${fix}`, isOwn });
@@ -66,11 +69,14 @@ export function resolveServicePort(
   }
   const service = resources.services.find(namespace, name);
   if (!service) return invalid('BackendNotFound', `${title} not found`, 'create it or correct the name');
-  // Its DNS name could be that of a Service in another namespace, which would bypass ReferenceGrants.
-  if (service.spec?.type === 'ExternalName') {
-    return invalid('InvalidKind', `${title} is an ExternalName`, 'use a Service with endpoints');
+  // Its DNS name could lead into another namespace. The setting needs the rules that make ReferenceGrants cover that.
+  const isExternal = service.spec?.type === 'ExternalName';
+  if (isExternal && !(mayBeExternal && extraContext.destinations?.routeExternalNames)) {
+    const permission = mayBeExternal ? ', or ask the operator for destinations.routeExternalNames' : '';
+    return invalid('InvalidKind', `${title} is an ExternalName`, `use a Service with endpoints${permission}`);
   }
   const servicePort = findTcpPort(service, port);
+  if (isExternal && !servicePort) return named;
   if (!servicePort) return invalid('BackendNotFound', `${title} has no TCP port ${port}`, 'use one of its ports');
   if (!routeKindOf(renderSubject).isStream && !protocolFor(servicePort.appProtocol)) {
     const cause = `${title} has appProtocol ${quote(servicePort.appProtocol)}`;

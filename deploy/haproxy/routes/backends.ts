@@ -1,18 +1,21 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
 import { type SafeText, text } from 'rendergate';
 import { isExemptSolver } from '../annotations/defaults.js';
+import type { Settings } from '../annotations/table.js';
 import { backendCopies } from '../backend-tls/identities.js';
 import { routeUpstream, targetOf } from '../backend-tls/upstream.js';
-import type { Backend, Policy, ServiceRef } from '../backend/model.js';
+import type { Backend, LogFormat, Policy, ServiceRef, Target } from '../backend/model.js';
 import type { ServerBudget } from '../backend/server-budget.js';
 import { protocolOf } from '../backend/upstream.js';
 import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, silenced } from '../common/instance.js';
+import type { Filters } from '../features/filter.js';
 import { withRouteCase } from '../features/fixed-responses/denials.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
 import { withHttp1WebSockets } from '../features/upstream/feature.js';
-import { addToPolicy, filterPolicyOf, objectPolicyOf } from '../policy/from-features.js';
-import { formatterOf, messageRulesOf } from '../policy/message-rules.js';
+import { addToPolicy, backendPolicyOf, filterPolicyOf, objectPolicyOf } from '../policy/from-features.js';
+import { formatterOf, headerChanges, messageRulesOf } from '../policy/message-rules.js';
+import { formatVariables } from '../values/variables.js';
 import { routeSettings } from './access.js';
 import { resolveBackendRef } from './backend-refs.js';
 import { routePlanOf } from './cells.js';
@@ -22,12 +25,21 @@ import { isGrpcRoute, routeProtocol } from './grpc.js';
 import { denyIfTooLarge, hasMissingService, type Translate, writeFittingCopies } from './oversize.js';
 import type { RouteBackend, RoutePlan } from './types.js';
 
+/** What the annotations of a route mean for its backends. */
+interface Annotated {
+  settings: Settings;
+  /** The same for all backends. */
+  policy: Policy;
+}
+
+const UNANNOTATED: Annotated = { settings: {}, policy: {} };
+
 export function writeRouteBackends(instance: Instance, printer: Printer<Backend>): SafeText {
   const plan = routePlanOf(instance);
   if (!plan) return text``;
-  const access = accessOf(instance, plan);
+  const annotated = annotatedOf(instance, plan);
   const { budget, tryWrite } = backendWriter(instance, printer);
-  const backends = backendsOf(instance, backendCopies(plan), access, budget);
+  const backends = backendsOf(instance, backendCopies(plan), annotated, budget);
   const written = tryWrite(() => backends);
   if (written && !hasMissingService(instance, plan)) return written;
 
@@ -36,7 +48,7 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
     const made = backendsOf(
       silenced(instance),
       planned,
-      omitsAnnotations ? undefined : access,
+      omitsAnnotations ? UNANNOTATED : annotated,
       writer.budget,
       isResolved,
     );
@@ -46,36 +58,51 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
   return written ?? writeFittingCopies(instance, plan, translate);
 }
 
-function accessOf(instance: Instance, plan: RoutePlan): Policy | undefined {
-  if (plan.blocked) return undefined;
-  if (isExemptSolver(instance)) return { https: { acmeOnly: true } };
+function annotatedOf(instance: Instance, plan: RoutePlan): Annotated {
+  if (plan.blocked) return UNANNOTATED;
+  if (isExemptSolver(instance)) return { settings: {}, policy: { https: { acmeOnly: true } } };
   const settings = routeSettings(instance);
   const ignoresCase = plan.rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
   const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));
-  const idle = idleTimeout(settings);
   return {
-    ...objectPolicyOf(instance, settings),
-    fixedResponses: withRouteCase(fixedResponses, ignoresCase),
-    timeouts: { server: settings.timeoutServer ?? idle, tunnel: idle },
+    settings,
+    policy: { ...objectPolicyOf(instance, settings), fixedResponses: withRouteCase(fixedResponses, ignoresCase) },
   };
+}
+
+/** The annotations' part of a backend that forwards requests. The filters' headers and timeouts take precedence. */
+function forwardingOf(instance: Instance, name: string, target: Target, settings: Settings, filters: Filters): Policy {
+  const format = (parts: string[]): LogFormat => formatVariables(parts, instance.renderSubject, target);
+  const policy = backendPolicyOf(settings, { instance, name, format, routes: [], paths: () => [] });
+  const formatter = formatterOf(instance.renderSubject, target);
+  const requestHeaders = settings.requestHeaders && headerChanges(settings.requestHeaders, formatter);
+  addToPolicy(policy, { balance: settings.loadBalance?.directive, requestHeaders });
+
+  const ofFilters = forwardingPolicy(instance, name, filters);
+  const idle = idleTimeout(settings);
+  const timeouts = { server: settings.timeoutServer ?? idle, tunnel: idle, connect: settings.timeoutConnect };
+  return addToPolicy(policy, { ...ofFilters, timeouts: { ...timeouts, ...ofFilters.timeouts } });
 }
 
 function backendsOf(
   instance: Instance,
   copies: RouteBackend[],
-  ofAnnotations: Policy | undefined,
+  { settings, policy: shared }: Annotated,
   budget: ServerBudget,
   isResolved = false,
 ): Backend[] {
-  const { timeouts, ...access } = ofAnnotations ?? {};
   const backends = copies.map(({ name, service, filters = {}, identity }): Backend => {
-    const policy = addToPolicy(filterPolicyOf(filters), access);
+    const format = formatterOf(instance.renderSubject, service && targetOf(service));
+    const responseHeaders = settings.responseHeaders && headerChanges(settings.responseHeaders, format);
+    const policy = addToPolicy(
+      addToPolicy(responseHeaders ? { responseHeaders } : {}, filterPolicyOf(filters)),
+      shared,
+    );
     if (!service && !policy.blocked && isGrpcRoute(instance.renderSubject)) policy.isGrpc = true;
     if (!service || filters.redirect) return { name, policy };
     const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, targetOf(service)));
-    const upstream = routeUpstream(instance, service, budget, protocol, identity);
-    const forwarding = forwardingPolicy(instance, name, filters);
-    forwarding.timeouts = { ...timeouts, ...forwarding.timeouts };
+    const upstream = routeUpstream(instance, service, budget, protocol, identity, settings);
+    const forwarding = forwardingOf(instance, name, targetOf(service), settings, filters);
     const isHttp2OverTls = protocol === 'h2-tls' || (protocol === 'h2' && service.tls !== undefined);
     const backend = { name, policy: addToPolicy(policy, forwarding), upstream };
     if (!isHttp2OverTls || isGrpcRoute(instance.renderSubject)) return backend;

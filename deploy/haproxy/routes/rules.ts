@@ -156,7 +156,7 @@ function readShares(
   const ruleFilters = supported(readFilters(instance, rule, ruleField));
   const shares = parseList(rule.backendRefs, `${ruleField}.backendRefs`, MAX_TARGETS, (given, field) => {
     const ref = parseMapping(given, field);
-    const service = resolveBackendRef(instance, ref, field, unresolved);
+    const service = resolveBackendRef(instance, ref, field, unresolved, true);
     const filters = 'filters' in ref ? supported(readFilters(instance, rule, ruleField, ref, field)) : ruleFilters;
     const weight = parseWeight(ref.weight, `${field}.weight`);
     const backend = routeBackend(instance.renderSubject, service, filters);

@@ -36,9 +36,13 @@ export function parseVariables(value: string, context: ParseContext, literal: Re
   return value.split(/\$(\w+|\{\w+\})/).map((part, i) => {
     if (i % 2 === 0) return literal.test(part) ? part : context.reject('contains a character that is not allowed');
     const name = part.replace(/[{}]/g, '');
-    if (CONSTANTS.includes(name) || sampleOf(name)) return name;
+    if (isVariable(name)) return name;
     return context.reject('contains an unsupported variable', { value: `$${part}` });
   });
+}
+
+export function isVariable(name: string): boolean {
+  return CONSTANTS.includes(name) || sampleOf(name) !== undefined;
 }
 
 /**

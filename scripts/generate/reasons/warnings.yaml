@@ -173,7 +173,7 @@ Services and endpoints:
     meaning: A route's rule has no backend with a weight above 0, and no redirect.
     fix: Add one to `backendRefs`.
   InvalidKind:
-    meaning: A reference has an unsupported kind, is an `ExtensionRef` filter, or leads from a route to an ExternalName Service.
+    meaning: A reference has an unsupported kind, is an `ExtensionRef` filter, or leads from a route to an ExternalName Service that the operator does not allow.
     fix: Use a Service with endpoints as a backend, and a ConfigMap or Secret as a CA. Remove the filter.
   RefNotPermitted:
     meaning: No ReferenceGrant allows this reference to another namespace.
@@ -375,6 +375,9 @@ Access rules and limits:
     fix: Add a match with the method `OPTIONS` and no headers.
 
 Annotations and fields:
+  LiteralVariable:
+    meaning: A filter has text such as `$2` or `$host`. Gateway API has no groups or variables, so it is sent as it is written.
+    fix: Use `ReplacePrefixMatch`, or the annotation `path-rewrite`, `request-headers` or `response-headers`.
   UnknownAnnotation:
     meaning: An annotation has the prefix `rendergate.dev/` and an unknown name.
     fix: Use a name from [Annotations](annotations.md).

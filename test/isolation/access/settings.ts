@@ -25,7 +25,7 @@ const OTHERS = {
   hsts: { enabled: true },
   requestId: { enabled: true },
   responseHeaders: { set: { 'X-Cluster': 'test' } },
-  destinations: { requireGrants: true },
+  destinations: { requireGrants: true, routeExternalNames: true, deniedNetworks: ['198.18.0.0/15'] },
   canaryBackends: false,
   accessLog: { format: 'ingress-nginx', omitQuery: true },
 };

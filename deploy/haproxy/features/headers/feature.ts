@@ -16,6 +16,7 @@ const HEADER_LINES = 'one change on each line: "NAME: VALUE" sets, "+NAME: VALUE
 const ANNOTATIONS = {
   requestHeaders: {
     name: 'request-headers',
+    appliesToRoutes: true,
     parse: (value, context) => parseHeaderLines(value, context, true),
     multiline: true,
     expected: HEADER_LINES,
@@ -24,6 +25,7 @@ const ANNOTATIONS = {
   },
   responseHeaders: {
     name: 'response-headers',
+    appliesToRoutes: true,
     parse: (value, context) => parseHeaderLines(value, context, false),
     multiline: true,
     expected: HEADER_LINES,

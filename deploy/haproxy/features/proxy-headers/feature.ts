@@ -7,6 +7,7 @@ import type { Feature } from '../feature.js';
 const ANNOTATIONS = {
   proxyHeaders: {
     name: 'proxy-headers',
+    appliesToRoutes: true,
     parse: parseBoolean,
     expected: BOOLEAN,
     description:
@@ -18,6 +19,7 @@ const ANNOTATIONS = {
   },
   useForwardedHost: {
     name: 'use-forwarded-host',
+    appliesToRoutes: true,
     parse: parseBoolean,
     expected: BOOLEAN,
     description:
@@ -28,6 +30,7 @@ const ANNOTATIONS = {
   },
   headerNames: {
     name: 'header-names',
+    appliesToRoutes: true,
     parse: (value, context) => parseChoice(value, context, ['hyphens', 'underscores', 'any']),
     expected: 'hyphens, underscores or any',
     description:
@@ -56,8 +59,19 @@ declare module '../../backend/model.js' {
   }
 }
 
+declare module '../../common/cells.js' {
+  interface PlanningCells {
+    /** It has one key while some object sets `proxy-headers`. Only then do Gateways keep the headers that arrived. */
+    'proxy-headers': true;
+  }
+}
+
 export const PROXY_HEADERS = {
   annotations: ANNOTATIONS,
+  publish({ proxyHeaders }: Settings, { shared }) {
+    if (proxyHeaders) shared.publish('proxy-headers', 'any', true);
+    return undefined;
+  },
   backendPolicy: ({
     nginx,
     headerNames = nginx ? 'hyphens' : 'any',

@@ -8,6 +8,7 @@ import type { Feature } from '../feature.js';
 const ANNOTATIONS = {
   configBackend: {
     name: 'config-backend',
+    appliesToRoutes: true,
     parse: parseRawConfig,
     multiline: true,
     expected: 'HAProxy backend directives from the allow-list, one per line',

@@ -7,6 +7,7 @@ const TWO_WORDS = '"off", or the text or ~EXPRESSION to replace, a space and the
 export const ANNOTATIONS = {
   proxyRedirectFrom: {
     name: 'proxy-redirect-from',
+    appliesToRoutes: true,
     parse: parseRedirectFrom,
     expected: '"off", the start of a URL, or ~EXPRESSION',
     description: `Sets the text that \`proxy-redirect-to\` ${REWRITES} in the headers \`Location\` and \`Refresh\`.`,
@@ -15,6 +16,7 @@ export const ANNOTATIONS = {
   },
   proxyRedirectTo: {
     name: 'proxy-redirect-to',
+    appliesToRoutes: true,
     parse: parseRedirectTo,
     expected: '"off", or text that may contain variables and $1 to $8',
     description: 'Sets the replacement for `proxy-redirect-from`.',
@@ -23,6 +25,7 @@ export const ANNOTATIONS = {
   },
   proxyCookieDomain: {
     name: 'proxy-cookie-domain',
+    appliesToRoutes: true,
     parse: parseCookieRewrite,
     expected: TWO_WORDS,
     description: `Sets how HAProxy ${REWRITES} the \`Domain\` of the Service's cookies.`,
@@ -31,6 +34,7 @@ export const ANNOTATIONS = {
   },
   proxyCookiePath: {
     name: 'proxy-cookie-path',
+    appliesToRoutes: true,
     parse: parseCookieRewrite,
     expected: TWO_WORDS,
     description: `Sets how HAProxy ${REWRITES} the \`Path\` of the Service's cookies.`,

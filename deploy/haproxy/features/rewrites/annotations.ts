@@ -9,6 +9,7 @@ import { parsePathTemplate, parseRewriteTarget, parseTemplate } from './rewrite-
 export const ANNOTATIONS = {
   pathRewrite: {
     name: 'path-rewrite',
+    appliesToRoutes: true,
     parse: parsePathRewrite,
     expected: 'a new path, or a regular expression and a replacement separated by a space',
     description:

@@ -17,6 +17,7 @@ export const ANNOTATIONS = {
   },
   timeoutConnect: {
     name: 'timeout-connect',
+    appliesToRoutes: true,
     parse: parseTimeout,
     foreseeRefusal: timeoutRefusal,
     expected: DURATION,

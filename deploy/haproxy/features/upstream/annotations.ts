@@ -9,6 +9,7 @@ const ON_OFF = '"on", "off", "true" or "false"';
 export const ANNOTATIONS = {
   loadBalance: {
     name: 'load-balance',
+    appliesToRoutes: true,
     parse: parseLoadBalance,
     expected:
       'roundrobin, static-rr, leastconn, first, random, random(DRAWS), source, uri, url_param, hdr(NAME), ' +
@@ -28,6 +29,7 @@ export const ANNOTATIONS = {
   },
   serviceUpstream: {
     name: 'service-upstream',
+    appliesToRoutes: true,
     parse: parseBoolean,
     expected: '"true" or "false"',
     description: "Sends requests to the Service's [cluster IP](backends.md#cluster-ip) instead of its endpoints.",
@@ -105,6 +107,7 @@ export const ANNOTATIONS = {
   },
   upstreamHashBy: {
     name: 'upstream-hash-by',
+    appliesToRoutes: true,
     parse: (value, context) => parseVariables(value, context, /^[\w.:/|,=?&@+-]*$/),
     expected: 'text with variables such as $request_uri, $remote_addr, $host, $http_NAME, $cookie_NAME or $arg_NAME',
     description:
@@ -119,6 +122,7 @@ export const ANNOTATIONS = {
   },
   proxyBufferSize: {
     name: 'proxy-buffer-size',
+    appliesToRoutes: true,
     parse: parseSize,
     expected: SIZE,
     description:

@@ -1,9 +1,11 @@
-// How HAProxy chooses and reaches a server. ingress/backends/upstream.ts looks the servers up.
+// How HAProxy chooses and reaches a server. Each front end looks the servers up with `chosenServers`.
 import { text } from 'rendergate';
-import type { LogFormat, Rule, Upstream } from '../../backend/model.js';
-import { SAME_IN_NGINX, warn } from '../../common/instance.js';
+import type { LogFormat, Rule, Target, Upstream } from '../../backend/model.js';
+import { lookUpServers, withStableIds } from '../../backend/servers.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
+import { warnAboutHeaderSize } from './header-size.js';
 
 declare module '../../backend/model.js' {
   interface Policy {
@@ -16,6 +18,7 @@ declare module '../../backend/model.js' {
 
 export const UPSTREAM = {
   annotations: ANNOTATIONS,
+  publish: (settings: Settings, instance) => void warnAboutHeaderSize(instance, settings),
   backendPolicy({ upstreamHashBy, loadBalance, backendProtocol }: Settings, { instance, format }) {
     if (upstreamHashBy && loadBalance)
       warn(instance, 'AnnotationIgnored', 'load-balance is ignored because upstream-hash-by is set', SAME_IN_NGINX);
@@ -34,6 +37,16 @@ export const UPSTREAM = {
   },
   isAccessNeutral: true,
 } satisfies Feature;
+
+/** The servers of a backend, as `service-upstream` and the balancing algorithm need them. */
+export function chosenServers(
+  instance: Instance,
+  target: Target,
+  { serviceUpstream, upstreamHashBy, loadBalance }: Settings,
+): ReturnType<typeof lookUpServers> {
+  const found = lookUpServers(instance, target, serviceUpstream);
+  return upstreamHashBy || loadBalance?.usesIds ? { ...found, servers: withStableIds(found.servers) } : found;
+}
 
 /**
  * Few servers take WebSockets over HTTP/2. The backend needs `closesUpgrades` too.

@@ -1,10 +1,9 @@
 import { fail } from 'rendergate';
 import { annotationField, type Settings } from '../../annotations/table.js';
 import type { Target, Upstream } from '../../backend/model.js';
-import { lookUpServers, withStableIds } from '../../backend/servers.js';
 import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../../backend/upstream.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
-import { withHttp1WebSockets } from '../../features/upstream/feature.js';
+import { chosenServers, withHttp1WebSockets } from '../../features/upstream/feature.js';
 import {
   denyDamagedFile,
   publishCaFile,
@@ -29,8 +28,7 @@ export function resolvedTargetOf(instance: Instance, ref: BackendRef, viaCluster
 export function ingressUpstream(instance: Instance, ref: BackendRef, settings: Settings): Upstream {
   if (settings.blocked) return emptyUpstream(targetOf(instance, ref));
   const target = resolvedTargetOf(instance, ref, settings.serviceUpstream);
-  const { servers: found, ...rest } = lookUpServers(instance, target, settings.serviceUpstream);
-  const servers = settings.upstreamHashBy || settings.loadBalance?.usesIds ? withStableIds(found) : found;
+  const { servers, ...rest } = chosenServers(instance, target, settings);
   // ingress-nginx does not read appProtocol.
   const protocol = settings.backendProtocol ?? (settings.nginx ? 'http' : protocolOf(instance, target));
   const { proxySslName: name, proxySslServerName: sni } = settings;

@@ -1,6 +1,6 @@
-import type { Settings } from '../annotations/table.js';
-import { bufferSizeFor, receivedSpace } from '../common/buffers.js';
-import { type Instance, warn } from '../common/instance.js';
+import { bufferSizeFor, receivedSpace } from '../../common/buffers.js';
+import { type Instance, warn } from '../../common/instance.js';
+import type { Settings } from './annotations.js';
 
 /** All routes share one buffer size, so only the operator can raise it. */
 export function warnAboutHeaderSize(instance: Instance, { proxyBufferSize: wanted }: Settings): void {
