@@ -86,7 +86,7 @@ function checkAnnotationKeys(
 function replacementOf(key: string, kind: string): string | undefined {
   const row = kind === 'HTTPRoute' ? equivalentOf(key) : undefined;
   if (!row) return undefined;
-  if (row.appliesToRoutes && !row.isNginxOnly) return `use ${PREFIX}${row.name}`;
+  if (row.appliesToRoutes && !row.isNginxOnly) return `use ${PREFIX}${row.name} instead`;
   const equivalent = equivalentOnRoutes(row.name);
-  return equivalent && 'use' in equivalent ? `use ${equivalent.use.replaceAll('`', '')}` : undefined;
+  return equivalent && 'use' in equivalent ? `use ${equivalent.use.replaceAll('`', '')} instead` : undefined;
 }
