@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type * as Table from '../../deploy/haproxy/annotations/table.js';
-import type * as Equivalents from '../../deploy/haproxy/routes/equivalents.js';
+import type * as Equivalents from '../../deploy/haproxy/annotations/route-equivalents.js';
 import type { Annotation } from '../../deploy/haproxy/values/annotation.js';
 import type * as Prefixes from '../../deploy/haproxy/values/prefixes.js';
 import { PROJECT_ROOT } from './paths.js';
 import { loadModule } from './load-module.js';
 
 const { allRows } = loadModule<typeof Table>('annotations/table');
-const { equivalentOnRoutes } = loadModule<typeof Equivalents>('routes/equivalents');
+const { equivalentOnRoutes } = loadModule<typeof Equivalents>('annotations/route-equivalents');
 const { PREFIX } = loadModule<typeof Prefixes>('values/prefixes');
 
 export const ALL_ROWS = allRows().sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -38,7 +38,8 @@ export function onRoutes({ name, appliesToRoutes }: Annotation): string {
   // Host ownership reads `delegate-hosts` itself.
   if (appliesToRoutes === true || name === 'delegate-hosts') return 'It works on routes too.';
   const equivalent = equivalentOnRoutes(name);
-  if (equivalent === undefined) throw new Error(`set appliesToRoutes for ${name}, or list it in routes/equivalents.ts`);
+  if (equivalent === undefined)
+    throw new Error(`set appliesToRoutes for ${name}, or list it in annotations/route-equivalents.ts`);
   return 'use' in equivalent ? `With routes, use ${equivalent.use}.` : `Routes lack it, because ${equivalent.because}.`;
 }
 

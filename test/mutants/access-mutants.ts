@@ -271,8 +271,8 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   {
     what: 'access: jwt: an option without keys leaves the route open',
     file: `${JWT}/trust.ts`,
-    find: 'OPTIONS.every((option)',
-    replace: 'OPTIONS.slice(0, 2).every((option)',
+    find: 'OPTIONS.some((option)',
+    replace: 'OPTIONS.slice(0, 2).some((option)',
     message: /a rule that cannot be enforced/,
     seed: 2,
   },

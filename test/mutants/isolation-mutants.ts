@@ -105,8 +105,8 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   {
     what: 'isolation: access annotations on an HTTPRoute are ignored',
     file: `${SHIPPED}/routes/backends.ts`,
-    find: 'addToPolicy(filterPolicyOf(filters), access)',
-    replace: 'filterPolicyOf(filters)',
+    find: 'filterPolicyOf(filters)), shared)',
+    replace: 'filterPolicyOf(filters)))',
     step: 'restrict-route',
     properties: ['access'],
     seed: 1001,

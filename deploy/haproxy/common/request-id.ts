@@ -7,3 +7,6 @@ import { type SafeText, text } from 'rendergate';
 export function newRequestId(): SafeText {
   return text`uuid,regsub("-(....)-(....)-(....)-",\\1\\2\\3)`;
 }
+
+/** Holds X-Request-ID for the access log while `requestId` is off. */
+export const LOGGED_REQUEST_ID = 'txn.log_request_id';

@@ -7,7 +7,7 @@ import { annotationPath, type Instance, rejectAccessRule, warn } from '../common
 import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
-import { equivalentOnRoutes } from '../routes/equivalents.js';
+import { equivalentOnRoutes } from '../annotations/route-equivalents.js';
 import { isOwn, PREFIX } from '../values/prefixes.js';
 import { unknownFields } from './unknown-fields.js';
 

@@ -1,4 +1,5 @@
 // The values that an operator can log, under their names in ingress-nginx. src/tools/migrate/log-format.ts lists them too.
+import { LOGGED_REQUEST_ID } from '../common/request-id.js';
 import type { ExtraContext } from '../common/settings.js';
 
 export interface Variable {
@@ -18,9 +19,6 @@ export interface Variable {
 export const MAX_NUMBER = 20;
 export const MAX_BACKEND_NAME = 256;
 export const WITHOUT_QUERY = 'field(1,?#)';
-
-/** Holds X-Request-ID while `requestId` is off. */
-export const LOGGED_REQUEST_ID = 'txn.log_request_id';
 
 const CANARY_SUFFIX = '_canary-[^_]*$';
 const START = 'http-request set-var(txn.log_start) date(0,ms)';
