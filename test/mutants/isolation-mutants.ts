@@ -105,8 +105,8 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   {
     what: 'isolation: access annotations on an HTTPRoute are ignored',
     file: `${SHIPPED}/routes/backends.ts`,
-    find: 'filterPolicyOf(filters)), shared)',
-    replace: 'filterPolicyOf(filters)))',
+    find: 'addToPolicy(policy, shared);',
+    replace: '',
     step: 'restrict-route',
     properties: ['access'],
     seed: 1001,

@@ -94,10 +94,8 @@ function backendsOf(
   const backends = copies.map(({ name, service, filters = {}, identity }): Backend => {
     const format = formatterOf(instance.renderSubject, service && targetOf(service));
     const responseHeaders = settings.responseHeaders && headerChanges(settings.responseHeaders, format);
-    const policy = addToPolicy(
-      addToPolicy(responseHeaders ? { responseHeaders } : {}, filterPolicyOf(filters)),
-      shared,
-    );
+    const policy = addToPolicy(responseHeaders ? { responseHeaders } : {}, filterPolicyOf(filters));
+    addToPolicy(policy, shared);
     if (!service && !policy.blocked && isGrpcRoute(instance.renderSubject)) policy.isGrpc = true;
     if (!service || filters.redirect) return { name, policy };
     const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, targetOf(service)));
