@@ -134,7 +134,8 @@ describe('a configuration is not held', () => {
     expect(Object.keys(flipped).length).toBeGreaterThan(10);
     const status = { bind: `${network.proxy}:${PORTS.status}` };
     const seen = installation.server.log.lines.length;
-    installation.configure(merge(WORKING, { ...flipped, status }));
+    const forExternalNames = { destinations: { deniedNetworks: ['198.18.0.0/15'] } };
+    installation.configure(merge(merge(WORKING, forExternalNames), { ...flipped, status }));
     await outcome(seen, [IN_USE]);
     await outcome(seen, ['HAProxy reloaded']);
   });
