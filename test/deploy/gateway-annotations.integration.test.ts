@@ -81,24 +81,24 @@ describe('annotations on Gateway API objects', () => {
   });
 
   it.each([
-    `${OWN}auth-tls-secret`,
-    `${OWN}config-backend`,
-    `${OWN}whitelist-source-range`,
-    `${NGINX}allowlist-source-range`,
-    'nginx.org/policies',
-  ])('denies %s', async (key) => {
-    for (const object of [route({ [key]: 'x' }), annotatedGateway({ [key]: 'x' })]) {
+    [`${OWN}auth-tls-secret`, 'tls.frontend', 'with an Ingress'],
+    [`${OWN}whitelist-source-range`, `${OWN}allow-source-range`, `${OWN}allow-source-range`],
+    [`${NGINX}allowlist-source-range`, `${OWN}allow-source-range`, 'with an Ingress'],
+    ['nginx.org/policies', 'with an Ingress', 'with an Ingress'],
+  ])('denies %s', async (key, onRoute, onGateway) => {
+    for (const [object, fix] of [
+      [route({ [key]: 'x' }), onRoute],
+      [annotatedGateway({ [key]: 'x' }), onGateway],
+    ]) {
       const { allowed, message } = await cluster.review(object);
       expect(allowed).toBe(false);
       expect(message).toContain(`metadata.annotations["${key}"]`);
       expect(message).toMatch(/not enforced on (HTTPRoute|Gateway)s/);
-      expect(message).toContain(
-        key === `${OWN}whitelist-source-range` ? `${OWN}allow-source-range` : 'with an Ingress',
-      );
+      expect(message).toContain(fix);
     }
   });
 
-  it.each(['allow-source-range', 'auth-secret'])('denies %s on a Gateway', async (name) => {
+  it.each(['allow-source-range', 'auth-secret', 'config-backend'])('denies %s on a Gateway', async (name) => {
     expect((await cluster.review(annotatedGateway({ [OWN + name]: 'x' }))).message).toContain(
       'not enforced on Gateways',
     );
@@ -114,6 +114,7 @@ describe('annotations on Gateway API objects', () => {
     ['limit-connections', '-1', 'not a whole number'],
     ['body-size-max', 'big', 'not a valid size'],
     ['auth-url', 'http://127.0.0.1:8404/', 'loopback'],
+    ['config-backend', 'http-request deny', 'raw configuration is disabled'],
   ])('denies %s: %j on a route', async (name, value, cause) => {
     const { allowed, message } = await cluster.review(route({ [OWN + name]: value }));
     expect(allowed).toBe(false);
@@ -142,7 +143,7 @@ describe('annotations on Gateway API objects', () => {
     expect(conditions()).toMatchObject([{ status: 'True' }, { status: 'True' }]);
   });
 
-  it.each([`${OWN}timeout-connect`, `${OWN}unknown`, `${NGINX}rewrite-target`])('warns about %s', async (key) => {
+  it.each([`${OWN}app-root`, `${OWN}unknown`, `${NGINX}rewrite-target`])('warns about %s', async (key) => {
     for (const object of [route({ [key]: 'x' }), annotatedGateway({ [key]: 'x' })]) {
       const { allowed, warnings } = await cluster.review(object);
       expect(allowed).toBe(true);

@@ -346,7 +346,9 @@ describe('changes', () => {
 
   test('every filter gets a scoped check', async () => {
     for (const object of routesOf(FILTER_RULES)) {
-      expect(await cluster.review(object)).toMatchObject({ allowed: true, warnings: [] });
+      const looksLikeGroup = JSON.stringify(object).includes('$x\\\\1');
+      const warnings = looksLikeGroup ? [expect.stringContaining('is sent as it is written')] : [];
+      expect(await cluster.review(object)).toMatchObject({ allowed: true, warnings });
       expect(checker.seen.splice(0).at(-1)?.plan).toMatchObject({ scope: 'change' });
     }
   });

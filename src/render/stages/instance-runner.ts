@@ -127,8 +127,8 @@ export class InstanceRunner {
     progress.counts(++this.#done, this.pending.known);
     this.running = instance;
     this.runningSince = performance.now();
-    progress.instance(instance.key);
     if (progress.cancelled) throw new RenderStopped('cancelled', 'the render was cancelled');
+    progress.instance(instance.key);
     if (this.#done % HEAP_CHECK_EVERY === 1) stopOverLimit(progress, softHeapBytes);
   }
 
