@@ -59,6 +59,15 @@ it('leaves room for other namespaces, and sums the routes that do not fit', asyn
   expect(await counted()).toEqual(['small/r0 1']);
 });
 
+it('observes the first byte of a WebSocket, but not its duration', async () => {
+  const registry = new Registry();
+  const series = new RouteSeries({ registry, refresh });
+  series.observe('shop/Ingress/chat/shop/web', { status: 101, total: 3600, firstByte: 0.01 });
+
+  const counts = (await registry.metrics()).match(/^\w+_seconds_count/gm);
+  expect(counts).toEqual(['rendergate_route_first_byte_seconds_count']);
+});
+
 it('writes a large scrape in small pieces, with the same lines', async () => {
   const registry = new Registry();
   const series = new RouteSeries({ registry, refresh });

@@ -209,7 +209,7 @@ describe('the JSON access log', () => {
     const session = connectHttp2(`http://127.0.0.1:${http}`);
     const { path } = await logged(() => call(session, `shop.test/${'\xff'.repeat(900)}`));
     await new Promise<void>((resolve) => session.close(resolve));
-    expect(path).toMatch(/^\/\xff{200,255}$/);
+    expect(path).toMatch(/^\/\xff{243}$/);
     expect(await raw(http, get('http://user:secret@shop.test/x', 'user:secret@shop.test'))).toHaveProperty('status');
     expect(site.master.printed()).not.toContain('secret');
   });

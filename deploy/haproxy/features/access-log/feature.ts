@@ -2,7 +2,7 @@
 // "silent" would also keep them from the rings of the route metrics and the spans.
 import { text } from 'rendergate';
 import { type Instance, warn } from '../../common/instance.js';
-import type { ExtraContext } from '../../common/settings.js';
+import { defaultLinesOf, type ExtraContext } from '../../common/settings.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { BOOLEAN, parseBoolean } from '../../values/basic.js';
 import type { Feature } from '../feature.js';
@@ -44,9 +44,7 @@ function isUnlogged({ enableAccessLog }: Settings, { extraContext }: Instance): 
 
 /** The JSON log does not use the operator's targets. */
 function hasUnfilteredTarget({ jsonAccessLog, global, defaults }: ExtraContext): boolean {
-  const lines = [...Object.entries(global ?? {}), ...Object.entries(defaults ?? {})]
-    .filter(([, value]) => value !== false && value !== null)
-    .map((line) => line.join(' '));
+  const lines = [global, defaults].flatMap((directives = {}) => defaultLinesOf({ defaults: directives }));
   return !jsonAccessLog && lines.some((line) => /^log\s+(?!global\b)/.test(line) && !LEVEL_ABOVE_DEBUG.test(line));
 }
 
