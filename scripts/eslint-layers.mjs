@@ -24,7 +24,7 @@ const LAYERS = [
 const SHIPPED_LAYERS = [
   // What is written for both front ends.
   ['proxy'],
-  ['logs', 'quarantine', 'host-ownership', 'tcp'],
+  ['logs', 'quarantine', 'host-ownership', 'shared-gateway', 'tcp'],
   // The front ends.
   ['streams'],
   ['routes'],

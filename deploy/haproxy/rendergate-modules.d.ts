@@ -87,6 +87,12 @@ declare module 'rendergate' {
     backend(record: TrafficBackend): void;
     canary(record: RoutePlace & { service: string; when: string; backend?: string | undefined }): void;
     fault(record: TrafficFault): void;
+    handoff(record: {
+      entryPoint: string;
+      host: string;
+      path?: string | undefined;
+      to: Record<'http' | 'https', string>;
+    }): void;
     reservation(record: { host: string; namespaces?: string[] | undefined }): void;
   }
 

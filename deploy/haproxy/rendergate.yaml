@@ -377,6 +377,7 @@ spec:
     quarantine: { directory: quarantine }
     routes: { directory: routes }
     settings: { directory: settings }
+    shared-gateway: { directory: shared-gateway }
     sockets: { directory: sockets }
     streams: { directory: streams }
     tcp: { directory: tcp }
@@ -469,10 +470,16 @@ spec:
     frontend-passthrough: { templateFile: proxy/frontend-passthrough.eta }
     # The parts of haproxy.cfg that exist only while a Gateway is served.
     gateway-frontend: { templateFile: proxy/frontend-gateways.eta, requires: [gateways] }
+    gateway-listener: { templateFile: proxy/frontend-listener.eta, requires: [gateways] }
+    gateway-routes: { templateFile: proxy/frontend-routes.eta, requires: [gateways] }
     gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways] }
     gateway-handover: { templateFile: gateway/sockets/handover.eta, requires: [gateways] }
     gateway-binds: { templateFile: gateway/sockets/binds.eta, requires: [gateways] }
     stream-frontend: { templateFile: streams/frontend.eta, requires: [gateways] }
+    # The parts of the frontend "http" for the shared Gateway.
+    shared-gateway-host: { templateFile: shared-gateway/frontend-host.eta, requires: [gatewayclasses, gateways] }
+    shared-gateway-choice: { templateFile: shared-gateway/frontend-choice.eta, requires: [gateways] }
+    shared-gateway-routes: { templateFile: shared-gateway/frontend-routes.eta, requires: [gateways] }
 
   components:
     host-claims:
@@ -556,13 +563,14 @@ spec:
       kind: map
       templateFile: ingress/hosts/hosts-map.eta
       consumes: [routing]
+      optionalConsumes: [shared-hosts]
     paths:
       sources: [ingresses]
       group: paths
       kind: map
       templateFile: ingress/paths/paths-map.eta
       consumes: [routing]
-      optionalConsumes: [passthrough]
+      optionalConsumes: [passthrough, shared-hosts]
       effects: [recordEvent, declareTraffic]
     regex:
       sources: [ingresses]
@@ -657,6 +665,7 @@ spec:
       whenAnyPathExists: ["$.spec.tls[*]"]
       templateFile: ingress/tls/served.eta
       consumes: [routing]
+      optionalConsumes: [shared-tls]
       effects: [publishValue, recordEvent, declareTraffic]
     crt-list:
       sources: [ingresses]
@@ -751,6 +760,7 @@ spec:
       kind: text
       templateFile: gateway/plan.eta
       consumes: [routing, gateway-listeners]
+      optionalConsumes: [node-addresses]
       effects: [publishValue, recordEvent, declareTraffic]
     listenerset-plan:
       sources: [listenersets]
@@ -851,6 +861,63 @@ spec:
       templateFile: routes/patterns.eta
       consumes: [routes]
       effects: [recordEvent]
+    shared-hosts:
+      sources: [gateways, httproutes, grpcroutes]
+      requires: [gatewayclasses, gateways]
+      whenAnySetting: [sharedGateway]
+      group: shared-hosts
+      kind: text
+      templateFile: shared-gateway/hosts.eta
+      consumes: [routing, gateways]
+      optionalConsumes: [routes, listener-sets]
+      effects: [publishValue, recordEvent, declareTraffic]
+    gateway-hosts-map:
+      sources: [httproutes, grpcroutes]
+      requires: [gatewayclasses, gateways]
+      whenAnySetting: [sharedGateway]
+      group: gateway-hosts-map
+      kind: map
+      templateFile: shared-gateway/hosts-map.eta
+      consumes: [routing, routes, gateways]
+      optionalConsumes: [listener-sets]
+    gateway-wildcards-map:
+      sources: [httproutes, grpcroutes]
+      requires: [gatewayclasses, gateways]
+      whenAnySetting: [sharedGateway]
+      group: gateway-wildcards-map
+      kind: map
+      templateFile: shared-gateway/wildcards-map.eta
+      consumes: [routing, routes, gateways]
+      optionalConsumes: [listener-sets]
+    shared-certificate-offers:
+      sources: [gateways, listenersets]
+      requires: [gatewayclasses, gateways]
+      whenAnySetting: [sharedGateway]
+      group: shared-tls
+      kind: text
+      templateFile: shared-gateway/offers.eta
+      consumes: [routing, gateway-listeners, gateways]
+      optionalConsumes: [listener-sets]
+      effects: [publishValue]
+    # These two are in the groups of Ingresses, with which they share crt-list.txt.
+    shared-host-certificates:
+      sources: [gateways, listenersets]
+      requires: [gatewayclasses, gateways]
+      whenAnySetting: [sharedGateway]
+      group: host-certificates
+      kind: text
+      templateFile: shared-gateway/chosen.eta
+      consumes: [routing, shared-tls]
+      effects: [publishValue, declareTraffic]
+    shared-crt-list:
+      sources: [gateways, listenersets]
+      requires: [gatewayclasses, gateways]
+      whenAnySetting: [sharedGateway]
+      group: crt-list
+      kind: crtList
+      templateFile: shared-gateway/crt-list.eta
+      consumes: [routing, shared-tls, host-certificates]
+      effects: [recordEvent]
     stream-sockets:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
@@ -934,6 +1001,8 @@ spec:
     passthrough.map: { kind: map, template: "<%~ group('passthrough-map') %>" }
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('gateway-listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
+    gateway-hosts.map: { kind: map, requires: [gateways], whenAnySetting: [sharedGateway], template: "<%~ group('gateway-hosts-map') %>" }
+    gateway-wildcards.map: { kind: map, requires: [gateways], whenAnySetting: [sharedGateway], template: "<%~ group('gateway-wildcards-map') %>" }
     streams.map: { kind: map, requires: [gateways], template: "<%~ group('stream-map') %>" }
     reserved-hosts.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-hosts') %>" }
     reserved-wildcards.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-wildcards') %>" }
@@ -1590,6 +1659,13 @@ spec:
         description: Each proxy [prefers endpoints in its own zone](../guides/zones.md).
         type: boolean
         default: false
+      sharedGateway:
+        description: The Gateway that is [served on the ports of the Ingresses](../guides/shared-gateway.md), and has their addresses.
+        type: string
+        pattern: '^([a-z0-9-]+/[a-z0-9.-]+)?$'
+        default: ""
+        examples: [infra/public]
+        x-fix: give a Gateway as NAMESPACE/NAME
       gateway:
         type: object
         default: {}
@@ -1726,6 +1802,7 @@ spec:
     externalAuth: {}
     jwtProviders: {}
     zoneAwareRouting: false
+    sharedGateway: ""
     gateway: { bindAddresses: ["*"], podPorts: { min: 20000, max: 29999 }, useListenerPorts: false, staticAddresses: [], infrastructureKeys: [], service: { type: LoadBalancer, selector: {}, annotations: {} } }
     keepRateLimits: true
     backendProfiles: true

@@ -39,7 +39,16 @@ export interface TemplateIo {
   mountPlan(part: PlanPart): SafeText;
 }
 
-export const TRAFFIC_KINDS = ['listener', 'certificate', 'route', 'backend', 'canary', 'fault', 'reservation'] as const;
+export const TRAFFIC_KINDS = [
+  'listener',
+  'certificate',
+  'route',
+  'backend',
+  'canary',
+  'fault',
+  'reservation',
+  'handoff',
+] as const;
 export type TrafficKind = (typeof TRAFFIC_KINDS)[number];
 
 /** Publications of one cell. */

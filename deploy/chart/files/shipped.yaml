@@ -679,6 +679,8 @@ spec:
       kind: map
       consumes:
         - routing
+      optionalConsumes:
+        - shared-hosts
     paths:
       sources:
         - ingresses
@@ -688,6 +690,7 @@ spec:
         - routing
       optionalConsumes:
         - passthrough
+        - shared-hosts
       effects:
         - recordEvent
         - declareTraffic
@@ -818,6 +821,8 @@ spec:
         - $.spec.tls[*]
       consumes:
         - routing
+      optionalConsumes:
+        - shared-tls
       effects:
         - publishValue
         - recordEvent
@@ -970,6 +975,8 @@ spec:
       consumes:
         - routing
         - gateway-listeners
+      optionalConsumes:
+        - node-addresses
       effects:
         - publishValue
         - recordEvent
@@ -1153,6 +1160,115 @@ spec:
         - routes
       effects:
         - recordEvent
+    shared-hosts:
+      sources:
+        - gateways
+        - httproutes
+        - grpcroutes
+      requires:
+        - gatewayclasses
+        - gateways
+      whenAnySetting:
+        - sharedGateway
+      group: shared-hosts
+      kind: text
+      consumes:
+        - routing
+        - gateways
+      optionalConsumes:
+        - routes
+        - listener-sets
+      effects:
+        - publishValue
+        - recordEvent
+        - declareTraffic
+    gateway-hosts-map:
+      sources:
+        - httproutes
+        - grpcroutes
+      requires:
+        - gatewayclasses
+        - gateways
+      whenAnySetting:
+        - sharedGateway
+      group: gateway-hosts-map
+      kind: map
+      consumes:
+        - routing
+        - routes
+        - gateways
+      optionalConsumes:
+        - listener-sets
+    gateway-wildcards-map:
+      sources:
+        - httproutes
+        - grpcroutes
+      requires:
+        - gatewayclasses
+        - gateways
+      whenAnySetting:
+        - sharedGateway
+      group: gateway-wildcards-map
+      kind: map
+      consumes:
+        - routing
+        - routes
+        - gateways
+      optionalConsumes:
+        - listener-sets
+    shared-certificate-offers:
+      sources:
+        - gateways
+        - listenersets
+      requires:
+        - gatewayclasses
+        - gateways
+      whenAnySetting:
+        - sharedGateway
+      group: shared-tls
+      kind: text
+      consumes:
+        - routing
+        - gateway-listeners
+        - gateways
+      optionalConsumes:
+        - listener-sets
+      effects:
+        - publishValue
+    shared-host-certificates:
+      sources:
+        - gateways
+        - listenersets
+      requires:
+        - gatewayclasses
+        - gateways
+      whenAnySetting:
+        - sharedGateway
+      group: host-certificates
+      kind: text
+      consumes:
+        - routing
+        - shared-tls
+      effects:
+        - publishValue
+        - declareTraffic
+    shared-crt-list:
+      sources:
+        - gateways
+        - listenersets
+      requires:
+        - gatewayclasses
+        - gateways
+      whenAnySetting:
+        - sharedGateway
+      group: crt-list
+      kind: crtList
+      consumes:
+        - routing
+        - shared-tls
+        - host-certificates
+      effects:
+        - recordEvent
     stream-sockets:
       sources:
         - gateways
@@ -1311,6 +1427,18 @@ spec:
       kind: map
       requires:
         - gateways
+    gateway-hosts.map:
+      kind: map
+      requires:
+        - gateways
+      whenAnySetting:
+        - sharedGateway
+    gateway-wildcards.map:
+      kind: map
+      requires:
+        - gateways
+      whenAnySetting:
+        - sharedGateway
     streams.map:
       kind: map
       requires:
@@ -1505,6 +1633,7 @@ spec:
     externalAuth: {}
     jwtProviders: {}
     zoneAwareRouting: false
+    sharedGateway: ""
     gateway:
       bindAddresses:
         - "*"
@@ -1636,6 +1765,7 @@ settings:
     - extraContext.externalAuth.maxPending
     - extraContext.jwtProviders
     - extraContext.zoneAwareRouting
+    - extraContext.sharedGateway
     - extraContext.gateway
     - extraContext.gateway.bindAddresses
     - extraContext.gateway.podPorts
@@ -1703,6 +1833,7 @@ settings:
     - externalAuth
     - jwtProviders
     - zoneAwareRouting
+    - sharedGateway
     - gateway
     - keepRateLimits
     - backendProfiles
@@ -1974,6 +2105,7 @@ settings:
             header: {}
             cookie: {}
       zoneAwareRouting: {}
+      sharedGateway: {}
       gateway:
         types:
           - object
@@ -2416,10 +2548,15 @@ snippets:
     - frontend-status-port
     - frontend-passthrough
     - gateway-frontend
+    - gateway-listener
+    - gateway-routes
     - gateway-sessions
     - gateway-handover
     - gateway-binds
     - stream-frontend
+    - shared-gateway-host
+    - shared-gateway-choice
+    - shared-gateway-routes
     - backend-https-redirect
     - backend-access
     - backend-limits

@@ -13,6 +13,7 @@ const EQUIVALENTS: [RegExp, Equivalent][] = [
   [/^app-root$/, { use: 'a rule with an `Exact` match for `/` and a `RequestRedirect` filter' }],
   [/^from-to-www-redirect$/, { use: 'a second route for the other host, with a `RequestRedirect` filter' }],
   [/^server-alias$/, { use: '`spec.hostnames`' }],
+  [/^prefer-routes$/, { because: 'the Ingresses of a host decide when routes get it' }],
   [/^use-regex$/, { use: 'a path match of the type `RegularExpression`' }],
   [/^rewrite-target$/, { use: 'a `URLRewrite` filter, or `rendergate.dev/path-rewrite` for groups' }],
   [/^upstream-vhost$/, { use: 'the `hostname` of a `URLRewrite` filter' }],

@@ -22,7 +22,8 @@ export function loadBalancerStatus(
   return extraContext.publishService ? KEEP_LAST : undefined;
 }
 
-function statusAddresses(
+/** The addresses of the Ingresses. */
+export function statusAddresses(
   { publishedAddresses, publishNodeAddresses, publishService }: ExtraContext,
   controller: ControllerResources,
   shared: Shared,

@@ -76,6 +76,7 @@ export interface DeclaredSettings {
     { issuer: string; jwksUri?: string; audienceClaim?: string; header?: string; cookie?: string }
   >;
   zoneAwareRouting?: boolean;
+  sharedGateway?: string;
   gateway?: {
     bindAddresses?: string[];
     podPorts?: { min?: number; max?: number };
@@ -165,6 +166,7 @@ export const DEFAULTS = {
   },
   jwtProviders: { '*': { audienceClaim: 'aud' } },
   zoneAwareRouting: false,
+  sharedGateway: '',
   gateway: {
     bindAddresses: ['*'],
     podPorts: { min: 20000, max: 29999 },

@@ -27,6 +27,7 @@ import { EXTRA_BACKEND, RAW_CONFIG } from './raw-config/feature.js';
 import { REDIRECTS } from './redirects/feature.js';
 import { RESPONSE_REWRITES } from './response-rewrites/feature.js';
 import { MATCHED_PATH, REWRITES } from './rewrites/feature.js';
+import { SHARED_GATEWAY } from './shared-gateway/feature.js';
 import { SOURCE_RANGES } from './source-ranges/feature.js';
 import { TIMEOUTS } from './timeouts/feature.js';
 import { UPSTREAM } from './upstream/feature.js';
@@ -40,6 +41,7 @@ const TABLE = [
   // Which requests an object takes. These have no rules.
   HOST_OWNERSHIP,
   HOST_ALIASES,
+  SHARED_GATEWAY,
   PASSTHROUGH,
   HTTP3,
   // Before any rule that can end a request.

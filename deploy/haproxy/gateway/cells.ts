@@ -50,6 +50,8 @@ declare module '../common/cells.js' {
     'stream-socket': StreamSocket;
     socket: BoundSocket;
     'verifying-socket': true;
+    /** Has one key while the Gateway exists that is served on the ports of the Ingresses. */
+    'shared-gateway': true;
     /** For ListenerSets: their Gateway by "namespace/name", and its ports by socket. */
     parent: { isAccepted: boolean; hasAddress: boolean };
     port: PortState;

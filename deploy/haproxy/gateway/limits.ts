@@ -2,6 +2,7 @@
 import { toJson } from 'rendergate';
 import { objectKey, warn } from '../common/instance.js';
 import { certificateFile } from '../tls/certificates.js';
+import type { PortSharing } from './tls/crt-list.js';
 import type {
   Certificates,
   CrtListEntry,
@@ -16,9 +17,16 @@ const LISTED_PROBLEMS = 3;
 // The CRD has no limit for selectors.
 const MAX_SELECTORS_LENGTH = 200000;
 const MAX_NAMES_LENGTH = 300000;
+// In the crt-list of the Ingresses, each name is also a claim.
+const MAX_SHARED_NAMES_LENGTH = 60000;
 
 /** Denies selectors that are too large, and shortens the lists whose length other objects decide. */
-export function limitGatewaySize(instance: GatewayInstance, listeners: ListenerSpec[], sockets: SocketRequest[]): void {
+export function limitGatewaySize(
+  instance: GatewayInstance,
+  listeners: ListenerSpec[],
+  sockets: SocketRequest[],
+  sharing: PortSharing,
+): void {
   if (toJson(listeners.map(({ namespaces }) => namespaces)).length > MAX_SELECTORS_LENGTH) {
     const reason = 'the selectors are too large';
     const expected = `at most ${MAX_SELECTORS_LENGTH} characters in all selectors`;
@@ -28,7 +36,7 @@ export function limitGatewaySize(instance: GatewayInstance, listeners: ListenerS
   }
   limitReferences(listeners);
   const lists = sockets.flatMap(({ certificates }) => certificates ?? []);
-  limitCertificateNames(instance, listeners, lists);
+  limitCertificateNames(instance, listeners, lists, sharing);
 }
 
 export function limitReferences(listeners: ListenerSpec[]): void {
@@ -46,15 +54,21 @@ function firstProblems(problems: Problem[]): Problem[] {
  * A crt-list has the hostnames of the listeners, and names from their certificates. If those are too many, each
  * certificate keeps an equal share.
  */
-export function limitCertificateNames(instance: ListenerOwner, listeners: ListenerSpec[], lists: Certificates[]): void {
+export function limitCertificateNames(
+  instance: ListenerOwner,
+  listeners: ListenerSpec[],
+  lists: Certificates[],
+  sharing: PortSharing,
+): void {
+  const maxLength = sharing === 'ingresses' ? MAX_SHARED_NAMES_LENGTH : MAX_NAMES_LENGTH;
   const required = new Set(listeners.map(({ hostname }) => hostname));
   const optional = lists.flatMap(({ entries }) => entries).filter(({ host }) => !required.has(host));
   // A name can also be excluded from a wildcard's entry.
   const lengthOf = ({ secret, host }: CrtListEntry) => secret.length + 2 * host.length + 50;
-  if (optional.reduce((sum, entry) => sum + lengthOf(entry), 0) <= MAX_NAMES_LENGTH) return;
+  if (optional.reduce((sum, entry) => sum + lengthOf(entry), 0) <= maxLength) return;
 
   const used = new Map(optional.map(({ secret }) => [secret, 0]));
-  const share = MAX_NAMES_LENGTH / used.size;
+  const share = maxLength / used.size;
   const dropped = new Set();
   for (const entry of optional) {
     const length = (used.get(entry.secret) ?? 0) + lengthOf(entry);

@@ -3,6 +3,7 @@ import { isName } from '../common/fields.js';
 import { objectKey, warn } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
 import { servesHttp3 } from '../features/http3/settings.js';
+import { isSharedGateway, SHARED_PORTS } from '../features/shared-gateway/settings.js';
 import { publishPlannedListeners } from './index/sources.js';
 import { assignedAddresses, grantAddresses } from './service/addresses.js';
 import { shareClientIdentity } from './tls/client-certificate.js';
@@ -31,7 +32,9 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
     return;
   }
   const merged = winnerOf(shared, 'gateway-listeners', 'merged', key);
-  const { sockets, problems } = assignPorts(instance, merged.sockets);
+  const isShared = isSharedGateway(extraContext, instance.renderSubject);
+  if (isShared) shared.publish('shared-gateway', key, true);
+  const { sockets, problems } = assignPorts(instance, isShared ? [] : merged.sockets);
   const listeners = spec.listeners.map((listener) => {
     const rejected = problems.get(listener.socket);
     return rejected ? { rejected, ...listener } : listener;
@@ -46,7 +49,7 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
   const isAccepted = isServed && listeners.some(({ rejected }) => !rejected);
   const ofSets = merged.setListeners.map((one) => ({ ...one, programmed: isAccepted && !problems.has(one.socket) }));
   const all = [...planned, ...ofSets];
-  const states = new Map(merged.sockets.map((one) => [one.name, stateOf(one, all, problems.get(one.name))]));
+  const states = new Map(merged.sockets.map((one) => [one.name, stateOf(one, all, problems.get(one.name), isShared)]));
   const causes = isServed ? [] : spec.rejected ? [spec.rejected] : unusable;
   for (const { field, message } of causes) if (field) declareFault(instance.traffic, message, { field });
   declareListeners(instance, instance.renderSubject, listeners, {
@@ -74,7 +77,7 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
       ...(hasUdp(name) && { hasUdp: true as const }),
     }));
     publishService(instance, { ...metadata, ports, addresses: granted });
-  } else {
+  } else if (!isShared) {
     keepService(instance, spec.metadata);
   }
 
@@ -105,10 +108,13 @@ function assignPorts(
 }
 
 function stateOf(
-  { name, tls }: SocketSpec,
+  { name, port, tls }: SocketSpec,
   listeners: (ListenerKind & { programmed: boolean })[],
   problem: Problem | undefined,
+  isShared: boolean,
 ): PortState {
+  // The Ingresses keep their ports open.
+  if (isShared) return { scheme: port === SHARED_PORTS.https ? 'https' : 'http', verifiesClients: false };
   const open = listeners.find(({ socket, programmed }) => programmed && socket === name);
   return {
     ...(open && { scheme: usesTls(open) ? 'https' : 'http' }),

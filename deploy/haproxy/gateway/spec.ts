@@ -1,4 +1,5 @@
 import { objectKey, warn } from '../common/instance.js';
+import { isSharedGateway } from '../features/shared-gateway/settings.js';
 import { checkListenerAccess } from './access.js';
 import { claimAddresses } from './service/addresses.js';
 import { servedGatewayClass, warnIfClassMissing } from './class.js';
@@ -9,6 +10,7 @@ import { conflictOf, readListeners } from './listeners/listeners.js';
 import { isSupported, terminatesTls } from './listeners/protocols.js';
 import { routabilityProblem } from './service/routability.js';
 import { readInfrastructure } from './service/metadata.js';
+import type { PortSharing } from './tls/crt-list.js';
 import { readCertificates, useCertificates } from './tls/tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec } from './types.js';
 import { warnAboutUnknownFields } from './unknown-fields.js';
@@ -25,7 +27,7 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
   const accessProblem = checkListenerAccess(instance, 'Gateway', 'its ports are closed', listeners);
   const allowsSets = readAllowsSets(instance);
   const { sockets, validations } = readSockets(instance, listeners, allowsSets);
-  limitGatewaySize(instance, listeners, sockets);
+  limitGatewaySize(instance, listeners, sockets, sharingOf(instance, allowsSets));
   publishClientCertificate(instance);
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);
@@ -54,6 +56,11 @@ function readAllowsSets(instance: GatewayInstance): boolean {
   return (from ?? 'None') !== 'None';
 }
 
+function sharingOf({ extraContext, renderSubject }: GatewayInstance, allowsSets: boolean): PortSharing {
+  if (isSharedGateway(extraContext, renderSubject)) return 'ingresses';
+  return allowsSets ? 'listeners' : 'nobody';
+}
+
 /** An invalid listener keeps its port, so that a missing Secret does not change the Service or release its address. */
 function readSockets(
   instance: GatewayInstance,
@@ -64,12 +71,13 @@ function readSockets(
     .filter(terminatesTls)
     .map((listener) => ({ listener, candidates: readCertificates(instance, listener) }));
   const validations = readValidations(instance, listeners, allowsSets);
+  const sharing = sharingOf(instance, allowsSets);
   const names = new Map(listeners.filter(isSupported).map(({ port, socket }) => [port, socket]));
   const sockets = [...names]
     .sort(([a], [b]) => a - b)
     .map(([port, name]) => {
       const own = secure.filter(({ listener }) => listener.port === port);
-      return { name, port, ...(own.length > 0 && { certificates: useCertificates(instance, port, own, allowsSets) }) };
+      return { name, port, ...(own.length > 0 && { certificates: useCertificates(instance, port, own, sharing) }) };
     });
   return { sockets, validations };
 }

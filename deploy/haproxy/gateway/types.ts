@@ -59,6 +59,8 @@ export type ListenerSpec = Omit<Listener, 'programmed'> & {
   lacksCertificate?: true;
   /** Of a ListenerSet: its hostname belongs to another namespace. */
   isForeign?: true;
+  /** Of the shared Gateway: the Ingresses have no port for it. */
+  lacksSharedPort?: true;
 };
 
 /** `secret` is "namespace/name". */

@@ -62,7 +62,7 @@ declare module '../common/cells.js' {
       /** The names that have an entry in the crt-list, with the Ingress that stands for it. A wildcard has its files. */
       served: { rank: Rank; files?: string[]; hasEcdsa?: boolean };
       [hostsBelowWildcard: `rsa-hosts ${string}`]: string;
-      /** The groups that an Ingress has names in, by "namespace/name". */
+      /** The groups that an object has names in, by its rank. */
       'line-groups': LineGroup[];
       /** By the id of a group. */
       'line-writer': Rank;

@@ -19,6 +19,7 @@ import { publishClientAuth } from './tls/client-auth.js';
 import { requireErrorPages } from './backends/error-pages.js';
 import { readAliases } from './hosts/aliases.js';
 import { hasWholeHost, mayServe, permittedRules } from './hosts/ownership.js';
+import { keepFromRoutes } from './hosts/routes.js';
 import { withImplicitDefault } from './backends/implicit-default.js';
 import { checkPathsFit } from './limits.js';
 import { claimMarker, hasExactEntry } from './paths/marked-sites.js';
@@ -80,6 +81,7 @@ export function publishIngress(instance: IngressInstance & Metered): void {
       title: `host ${host}`,
     });
   }
+  keepFromRoutes(instance, settings, [...namedHosts, ...aliasNames], rank);
   for (const { name, host, redirect } of aliases) {
     shared.publish('alias', name, { host, rank, redirect }, { rank, title: `alias ${name}` });
   }

@@ -7,6 +7,7 @@ import { isChallengePath, parsePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { servesHttp3 } from '../features/http3/settings.js';
+import { isLeftToRoutes } from '../features/shared-gateway/cells.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
 import { servedAliases } from './hosts/aliases.js';
 import { matchOf } from './paths/path-types.js';
@@ -31,9 +32,12 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
     return shared.select('passthrough', 'passthrough-host', host) ? undefined : true;
   };
   const rules = [...plan.hosts, ...(plan.challenges ?? []).filter(({ host }) => host === '*')];
-  for (const host of new Set([...rules.map((one) => one.host), ...defaultHosts(plan)]))
+  for (const host of new Set([...rules.map((one) => one.host), ...defaultHosts(plan)])) {
+    if (isLeftToRoutes(instance, host)) continue;
     traffic.listener({ entryPoint, host, table: host, isSingleLabel: true, rank, hasHttp3: hasHttp3(host) });
+  }
   for (const { name, host, redirect } of servedAliases(instance, plan)) {
+    if (isLeftToRoutes(instance, name)) continue;
     const listener = {
       entryPoint,
       host: name,

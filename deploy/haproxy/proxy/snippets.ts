@@ -42,6 +42,11 @@ export interface Snippets extends FeatureSnippets {
   'gateway-handover': undefined;
   'gateway-binds': undefined;
   'gateway-frontend': undefined;
+  'gateway-listener': undefined;
+  'gateway-routes': { afterListener?: LogFormat; beforeBackends?: LogFormat };
+  'shared-gateway-host': { mayHaveBackend: boolean };
+  'shared-gateway-choice': { answersProbes: boolean };
+  'shared-gateway-routes': { isHttps: LogFormat; ingressBackends: LogFormat };
   'stream-frontend': undefined;
   'gateway-sessions': undefined;
 }

@@ -63,6 +63,12 @@ Listeners and addresses:
   PortUnavailable:
     meaning: The listener's port is taken, or no further port is available.
     fix: Use another port, or one that the Gateway already has.
+  HostServedByIngress:
+    meaning: An Ingress has the same host, so the route gets none of its requests on the shared Gateway.
+    fix: 'To move the host, give each of its Ingresses the annotation `rendergate.dev/prefer-routes: "true"`, or delete them.'
+  NoSharedGateway:
+    meaning: The Ingress has the annotation `prefer-routes`, but no Gateway is served on the ports of the Ingresses.
+    fix: Ask the operator to set `sharedGateway`, or remove the annotation.
   HostnameTaken:
     meaning: A ListenerSet takes hosts from one of the Gateway's listeners.
     fix: If that is not intended, change its hostname or narrow `allowedListeners`.

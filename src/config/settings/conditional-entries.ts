@@ -7,6 +7,7 @@ export function withoutUnset(document: unknown): unknown {
   if (!isRecord(document) || !isRecord(spec)) return document;
   const isOn = (key: string): boolean => {
     const value = valueAt(spec, ['extraContext', key]);
+    if (typeof value === 'string') return value !== '';
     return value === true || (isRecord(value) && Object.keys(value).length > 0);
   };
   const isKept = ([, entry]: readonly [string, unknown]): boolean => {

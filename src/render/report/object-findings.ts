@@ -3,6 +3,7 @@ import { resultsOf } from '../effects/effect-index.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import { isProblem, type ReportedFinding, type ReportedRoute } from '../protocol/route-report.js';
 import type { LogicalEvent } from '../stages/instance-result.js';
+import { certificateOwnerOf } from '../traffic/handoffs.js';
 import { first, reversed } from '../traffic/traffic-index.js';
 import { meaningOf } from './event-reasons.js';
 import type { MarkedRoot } from './marked-root.js';
@@ -76,7 +77,8 @@ function hasCertificate({ state }: MarkedRoot, { entryPoint = '', match, tls }: 
   if (tls === 'passthrough') return true;
   if (match === undefined || !match.host.includes('.')) return false;
   const names = [match.host, match.host.replace(/^[^.]+/, '*')];
-  return names.some((name) => first(state.traffic, 'certificate', [entryPoint, reversed(name)]) !== undefined);
+  const owner = certificateOwnerOf(state.traffic, entryPoint) ?? entryPoint;
+  return names.some((name) => first(state.traffic, 'certificate', [owner, reversed(name)]) !== undefined);
 }
 
 /** A message is "namespace/name: cause; fix", where only the cause is required. */

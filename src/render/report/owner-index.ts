@@ -1,5 +1,6 @@
 import { changedKeys, SEPARATOR } from '../../store/snapshot.js';
 import type { Declaration } from '../traffic/declaration.js';
+import { entryPointsWith, handoffAt } from '../traffic/handoffs.js';
 import { Router } from '../traffic/router.js';
 import { isPrimaryKey, sameDeclaration, scan, type TrafficIndex } from '../traffic/traffic-index.js';
 
@@ -69,9 +70,12 @@ export class OwnerIndex {
     visited.add(place);
     const hasNewWinner =
       (kind === 'listener' && old.listener(entryPoint, host) !== next.listener(entryPoint, host)) ||
-      (kind === 'certificate' && old.certificate(entryPoint, host) !== next.certificate(entryPoint, host));
-    if (hasNewWinner && host.startsWith('*')) return [...(this.#routes.get(entryPoint)?.values() ?? [])].flat();
+      (kind === 'certificate' && old.certificate(entryPoint, host) !== next.certificate(entryPoint, host)) ||
+      (kind === 'handoff' && handoffAt(old.index, record) !== handoffAt(next.index, record));
+    const entryPoints = [...new Set([old, next].flatMap(({ index }) => entryPointsWith(index, entryPoint)))];
+    if (hasNewWinner && host.startsWith('*'))
+      return entryPoints.flatMap((one) => [...(this.#routes.get(one)?.values() ?? [])].flat());
     const hosts = [host, ...[old, next].flatMap((router) => router.listener(entryPoint, host)?.record.aliasOf ?? [])];
-    return [...aliased, ...hosts.flatMap((one) => this.routesOn(entryPoint, one))];
+    return [...aliased, ...hosts.flatMap((name) => entryPoints.flatMap((one) => this.routesOn(one, name)))];
   }
 }

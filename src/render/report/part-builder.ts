@@ -10,6 +10,7 @@ import type { DeclaredRoute } from '../protocol/traffic.js';
 import { appliesNow, type LogicalEvent } from '../stages/instance-result.js';
 import { storedIn } from '../session/render-state.js';
 import type { Declaration } from '../traffic/declaration.js';
+import { certificateOwnerOf, entryPointsWith, handoffsAbove } from '../traffic/handoffs.js';
 import { describeRoute } from '../traffic/list-routes.js';
 import { MemoizedRouter } from '../traffic/memoized-router.js';
 import { first } from '../traffic/traffic-index.js';
@@ -166,13 +167,21 @@ export class PartBuilder {
     const place = host + SEPARATOR + entryPoint;
     if (this.#isShared.has(place)) return;
     const isOthers = ({ owner }: Declaration): boolean => parseInstanceKey(owner).namespace !== this.namespace;
-    const listener = this.#router.listener(entryPoint, host);
-    this.#isShared.set(place, this.inputs.owners.routesOn(entryPoint, listener?.record.aliasOf ?? host).some(isOthers));
+    const { index } = this.#router;
+    const site = this.#router.listener(entryPoint, host)?.record.aliasOf ?? host;
+    const entryPoints = entryPointsWith(index, entryPoint);
+    this.#isShared.set(
+      place,
+      entryPoints.some((one) => this.inputs.owners.routesOn(one, site).some(isOthers)),
+    );
     const hide = (kind: string, record: object): unknown =>
       this.#context.add(JSON.stringify({ kind, owner: HIDDEN_OWNER, record: mapValues(record, () => null) }));
-    if (listener && isOthers(listener)) hide('listener', { ...listener.record, rank: undefined, field: undefined });
+    for (const listener of entryPoints.map((one) => this.#router.listener(one, host))) {
+      if (listener && isOthers(listener)) hide('listener', { ...listener.record, rank: undefined, field: undefined });
+    }
+    for (const handoff of handoffsAbove(index, entryPoint, host).filter(isOthers)) hide('handoff', handoff.record);
     if (isForeign(certificate, this.namespace))
-      hide('certificate', { entryPoint, host, secret: report.OTHER_NAMESPACE });
+      hide('certificate', { entryPoint: certificateOwnerOf(index, entryPoint), host, secret: report.OTHER_NAMESPACE });
   }
 }
 

@@ -1,6 +1,8 @@
 import { sameJson } from '../../store/json-value.js';
-import type { Condition, RouteRecord } from './declaration.js';
-import { byPrecedence, type Listener, patternsOf, type Requests, type Route, type Router } from './router.js';
+import type { Condition, HandoffRecord, RouteRecord } from './declaration.js';
+import { entryPointsWith, handoffAt, sharingOf } from './handoffs.js';
+import { patternsOf } from './hosts.js';
+import { byPrecedence, type Listener, type Requests, type Route, type Router } from './router.js';
 import { type Difference, first, reversed, scan } from './traffic-index.js';
 
 /** The requests of the changed routes themselves. There are as many as the change has declarations. */
@@ -33,6 +35,14 @@ export function* indirectRequests(
     if (kind === 'route' && change !== 'changed') {
       const other = change === 'added' ? before : after;
       for (const requests of overlaps(other, declaration)) yield* withAliases(other, requests);
+      // The handoff of "*" gets what such a route leaves.
+      const { entryPoint, host } = declaration.record;
+      if (host === '*' && sharingOf(other.index, entryPoint)?.record.entryPoint === entryPoint)
+        yield* requestsOfHost(other, entryPoint, host);
+    } else if (kind === 'handoff') {
+      const [was, is] = routers.map(({ index }) => handoffAt(index, declaration.record)?.record);
+      if (sameJson(was ?? null, is ?? null)) continue;
+      for (const router of routers) yield* requestsOfHandoff(router, declaration.record);
     } else if (kind === 'listener') {
       const { entryPoint, host } = declaration.record;
       if (sameListener(before.listener(entryPoint, host), after.listener(entryPoint, host))) continue;
@@ -40,8 +50,7 @@ export function* indirectRequests(
     } else if (kind === 'certificate') {
       const { entryPoint, host } = declaration.record;
       if (before.certificate(entryPoint, host) === after.certificate(entryPoint, host)) continue;
-      const below = host.startsWith('*') ? scan(after.index, 'listener', [entryPoint], startOf(host)) : [];
-      for (const name of new Set([host, ...below.map(({ record }) => record.host)]))
+      for (const name of withListenersBelow(after, entryPointsWith(after.index, entryPoint), host))
         yield* requestsOfHost(after, entryPoint, name);
     } else if (kind === 'canary') {
       const { entryPoint, table = '', host } = declaration.record;
@@ -67,8 +76,26 @@ function startOf(wildcard: string): string {
   return reversed(wildcard).slice(0, -1);
 }
 
-/** The requests of every route that can serve this host, or a name below it. */
+/** The host, and for a wildcard the hosts of the listeners below it. */
+function withListenersBelow({ index }: Router, entryPoints: readonly string[], host: string): ReadonlySet<string> {
+  const below = host.startsWith('*') ? entryPoints.flatMap((one) => scan(index, 'listener', [one], startOf(host))) : [];
+  return new Set([host, ...below.map(({ record }) => record.host)]);
+}
+
+function* requestsOfHandoff(router: Router, { entryPoint, host, path, to }: HandoffRecord): Generator<Requests> {
+  if (path !== undefined) return yield { entryPoint, host, path, pathType: 'exact' };
+  yield* requestsAt(router, entryPoint, host);
+  for (const target of [to.http, to.https]) {
+    for (const name of withListenersBelow(router, [target], host)) yield* requestsAt(router, target, name);
+  }
+}
+
+/** The requests of every route that can serve this host, or a name below it, on the ports of an entry point. */
 function* requestsOfHost(router: Router, entryPoint: string, host: string): Generator<Requests> {
+  for (const one of entryPointsWith(router.index, entryPoint)) yield* requestsAt(router, one, host);
+}
+
+function* requestsAt(router: Router, entryPoint: string, host: string): Generator<Requests> {
   const listener = router.listener(entryPoint, host)?.record;
   for (const table of ['', ...(listener ? [listener.table] : [])]) {
     const name = (table !== '' && listener?.aliasOf) || host;

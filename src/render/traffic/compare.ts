@@ -5,7 +5,9 @@ import type { AccessRule, Answer, ImpactType } from '../protocol/traffic.js';
 import { lostRules } from './access.js';
 import { directRequests, indirectRequests } from './affected-requests.js';
 import { answerOf, type Kinds } from './answer.js';
+import { sharingOf } from './handoffs.js';
 import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
+import { comparedAs } from './shared-ports.js';
 import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
 import {
   type Difference,
@@ -67,17 +69,20 @@ function* compare(
     const change = changeOf(kinds, requests, resolution, before, after);
     return change.types.length > 0 ? [change] : [];
   };
+  const allChangesOf = (requests: Requests): readonly TrafficChange[] =>
+    comparedAs(requests, before, after).flatMap(changesOf);
   for (const part of [differences.filter(isUrgent), differences.filter((one) => !isUrgent(one))]) {
-    for (const requests of directRequests(part, before, after)) yield changesOf(requests);
-    for (const requests of indirectRequests(part, before, after)) yield changesOf(requests);
+    for (const requests of directRequests(part, before, after)) yield allChangesOf(requests);
+    for (const requests of indirectRequests(part, before, after)) yield allChangesOf(requests);
   }
 }
 
 /** No request had a route on a new entry point, and all routes of a Gateway can attach to one. */
 function withoutNewEntryPoints(diff: TrafficDiff): TrafficDiff {
   const differences = diff.differences.filter(({ kind, declaration }) => {
-    const isOnEntryPoint = kind === 'route' || kind === 'listener' || kind === 'certificate';
-    return !isOnEntryPoint || first(diff.was, 'route', [declaration.record.entryPoint]) !== undefined;
+    if (kind !== 'route' && kind !== 'listener' && kind !== 'certificate') return true;
+    const { entryPoint } = declaration.record;
+    return (first(diff.was, 'route', [entryPoint]) ?? sharingOf(diff.was, entryPoint)) !== undefined;
   });
   return { ...diff, differences };
 }
@@ -129,7 +134,9 @@ function routeChange(
   if (next.isExpected === true && old.isExpected !== true) return { ...change, types: ['added'] };
   const isOtherOwner = refKey(was.object) !== refKey(is.object);
   // An object's route stays the same in another table, such as that of a renamed listener.
-  const isSameMatch = sameMatch(old, next) && (old.table === next.table || !isOtherOwner);
+  // So does one that moves between entry points with the same ports.
+  const isHandedOff = old.entryPoint !== next.entryPoint;
+  const isSameMatch = sameMatch(old, next) && (old.table === next.table || !isOtherOwner || isHandedOff);
   const isRemoved = !isSameMatch && !isKept && (older.has(after.route) || samePath(old, requests));
   const isSameRoute = isSameMatch && !isOtherOwner;
   // The networks of two routes are compared in pairs.
@@ -150,7 +157,7 @@ function routeChange(
     action: !isDeepStrictEqual(was.actions, is.actions),
   };
   const types = (Object.keys(found) as ImpactType[]).filter((type) => found[type]);
-  const isSameClaim = isSameMatch && old.precedenceHost === next.precedenceHost;
+  const isSameClaim = isSameMatch && !isHandedOff && old.precedenceHost === next.precedenceHost;
   // A route that is still tried first keeps all that it matches.
   const isStillFirst = old.table === next.table && byPrecedence(before.route, after.route) < 0;
   return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameClaim && !isStillFirst };

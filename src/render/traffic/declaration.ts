@@ -121,6 +121,16 @@ export interface ReservationRecord {
   readonly namespaces?: readonly string[];
 }
 
+/** Gives the requests for a host to the entry points that have the same ports, unless a listener names it as specifically. */
+export interface HandoffRecord {
+  readonly entryPoint: string;
+  /** `*` takes the requests without a route, and is needed for any other handoff to apply. */
+  readonly host: string;
+  /** Only this path is taken, but from any listener. */
+  readonly path?: string;
+  readonly to: Readonly<Record<Scheme, string>>;
+}
+
 export interface TrafficRecords {
   listener: ListenerRecord;
   certificate: CertificateRecord;
@@ -129,6 +139,7 @@ export interface TrafficRecords {
   canary: CanaryRecord;
   fault: FaultRecord;
   reservation: ReservationRecord;
+  handoff: HandoffRecord;
 }
 
 export type Declaration<Kind extends TrafficKind = TrafficKind> = {
@@ -204,6 +215,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   canary: { ...place, service: text, when: text, 'backend?': text },
   fault: { field: text, cause: text, 'fix?': text, 'scope?': text, 'omitsRoutes?': flag },
   reservation: { host: key, 'namespaces?': [text] },
+  handoff: { entryPoint: key, host: key, 'path?': path, to: { http: key, https: key } },
 };
 
 /** Returns the path of the first invalid field, or undefined. */

@@ -22,7 +22,7 @@ function passesTlsThrough(index: TrafficIndex, { owner, record }: Listener): boo
 function describe(kinds: Kinds, router: Router, route: Route, host: string): DeclaredRoute {
   const { entryPoint, table } = route.record;
   const requests = { ...route.record, host };
-  const { listener, route: winner } = router.resolve(requests);
+  const { listener, route: winner, handoff } = router.resolve(requests);
   // Without a route, there would be no answer.
   const own = answerOf(kinds, router, requests, { listener, route }) as Answer;
   const failure = (table === listener?.record.table ? listener?.record.failure : undefined) ?? own.failure;
@@ -35,6 +35,7 @@ function describe(kinds: Kinds, router: Router, route: Route, host: string): Dec
   const isPassthrough = listener !== undefined && passesTlsThrough(router.index, listener);
   const described = { entryPoint, answer, forwards: !own.actions.some(answersAll), isPassthrough };
   if (winner === route || (winner === undefined && failure !== undefined)) return described;
-  const taker = winner ?? listener;
-  return { ...described, shadowed: { by: taker && objectOf(kinds, taker), field: taker?.record.field } };
+  const taker = winner ?? listener ?? handoff;
+  const field = (winner ?? listener)?.record.field;
+  return { ...described, shadowed: { by: taker && objectOf(kinds, taker), field } };
 }

@@ -1,4 +1,5 @@
-import { type Listener, patternsOf, type Requests, type Route, Router } from './router.js';
+import { patternsOf } from './hosts.js';
+import { type Listener, type Requests, type Route, Router } from './router.js';
 import { reversed, scan } from './traffic-index.js';
 
 /** With more routes, a host's are looked up by path instead of being tried one by one. */

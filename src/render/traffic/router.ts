@@ -1,6 +1,8 @@
 import { BoundedRegex } from '../../util/bounded-regex.js';
 import { parseInstanceKey } from '../protocol/keys.js';
 import type { Condition, Declaration, PathRegex, RouteRecord } from './declaration.js';
+import { certificateOwnerOf, type Handoff, handoffOf, sharingOf } from './handoffs.js';
+import { patternsOf, singleLabelPatternsOf } from './hosts.js';
 import { first, matchKey, prefixesIn, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
 
 export type Route = Declaration<'route'>;
@@ -15,6 +17,8 @@ export type Requests = Pick<
 export interface Resolution {
   readonly listener: Listener | undefined;
   readonly route: Route | undefined;
+  /** Set if the requests leave the entry point that has their ports. */
+  readonly handoff?: Handoff;
 }
 
 const PATH_ORDER = { exact: 0, regex: 1, prefix: 1, 'string-prefix': 1, default: 2 };
@@ -42,8 +46,10 @@ export class Router {
 
   /** The Secrets of the most specific certificate. A host can have one for each type of key. */
   certificate(entryPoint: string, host: string): string | undefined {
+    const owner = certificateOwnerOf(this.index, entryPoint);
+    if (owner === undefined) return undefined;
     for (const pattern of singleLabelPatternsOf(host)) {
-      const parts = [entryPoint, reversed(pattern)];
+      const parts = [owner, reversed(pattern)];
       const winner = first(this.index, 'certificate', parts);
       if (winner === undefined) continue;
       const own = scan(this.index, 'certificate', [...parts, winner.record.rank ?? '', winner.owner]);
@@ -54,6 +60,18 @@ export class Router {
 
   /** The route that takes these requests, apart from those that a more specific route takes. */
   resolve(requests: Requests): Resolution {
+    const main = sharingOf(this.index, requests.entryPoint)?.record.entryPoint;
+    if (main === undefined) return this.#resolveAt(requests);
+    const atMain = { ...requests, entryPoint: main };
+    const own = this.#resolveAt(atMain);
+    const handoff = handoffOf(this.index, atMain, own);
+    if (handoff === undefined) return own;
+    // Without a scheme, it is unknown which entry point gets them.
+    if (requests.entryPoint === main) return { listener: undefined, route: undefined, handoff };
+    return { ...this.#resolveAt(requests), handoff };
+  }
+
+  #resolveAt(requests: Requests): Resolution {
     const { entryPoint, host } = requests;
     this.spend(1);
     const listener = this.listener(entryPoint, host);
@@ -216,13 +234,4 @@ function scoresOf(record: RouteRecord): readonly number[] {
     headers.length,
     query.length,
   ];
-}
-
-/** The host and the wildcards that include it, the most specific first. */
-export function patternsOf(host: string): ReadonlySet<string> {
-  return new Set([host, ...[...host.matchAll(/\./g)].map(({ index }) => `*${host.slice(index)}`), '*']);
-}
-
-function singleLabelPatternsOf(host: string): readonly string[] {
-  return [host, host.replace(/^[^.]+/, '*'), '*'];
 }

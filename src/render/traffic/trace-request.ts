@@ -11,7 +11,9 @@ import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
 import type { Condition } from './declaration.js';
 import { isRefusedPath, normalPath, otherReadings } from './path-readings.js';
 import { preflightAnswer } from './preflight.js';
-import { byPrecedence, type Listener, patternsOf, type Requests, type Route } from './router.js';
+import { sharingOf } from './handoffs.js';
+import { patternsOf } from './hosts.js';
+import { byPrecedence, type Listener, type Requests, type Route } from './router.js';
 import { Router } from './router.js';
 import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.js';
 
@@ -19,6 +21,13 @@ import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.j
 export function traceRequest(kinds: Kinds, index: TrafficIndex, request: TrafficRequest): readonly RequestTrace[] {
   const router = new Router(index);
   const listens = (entryPoint: string): boolean => {
+    const sharing = sharingOf(index, entryPoint)?.record;
+    if (sharing) {
+      const { handoff } = router.resolve(requestsOf(entryPoint, request));
+      // If nobody names the host, the nearest rule can be on either side.
+      if (entryPoint === sharing.entryPoint) return handoff === undefined || handoff.record.host === '*';
+      return handoff !== undefined && entryPoint === sharing.to[request.scheme];
+    }
     const listener = router.listener(entryPoint, request.host) ?? first(index, 'listener', [entryPoint]);
     const { scheme = request.scheme, port = request.port } = listener?.record ?? {};
     return scheme === request.scheme && port === request.port;
@@ -27,19 +36,28 @@ export function traceRequest(kinds: Kinds, index: TrafficIndex, request: Traffic
   return [...traces.filter(({ answer }) => answer), ...traces.filter(({ answer }) => !answer)];
 }
 
-function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: TrafficRequest): RequestTrace {
-  const { scheme, host, method, target } = request;
+function partsOf(target: string): { path: string; query: string } {
   const [, path = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(target) ?? [];
-  const headers = request.headers.map(([name, value]) => ({ name, value }));
-  const requests: Requests = {
+  return { path, query };
+}
+
+function requestsOf(entryPoint: string, { host, method, target, headers }: TrafficRequest): Requests {
+  const { path, query } = partsOf(target);
+  return {
     entryPoint,
     host,
     path: normalPath(path),
     pathType: 'exact',
     method,
-    headers,
+    headers: headers.map(([name, value]) => ({ name, value })),
     query: parameters(query),
   };
+}
+
+function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: TrafficRequest): RequestTrace {
+  const { scheme, host } = request;
+  const { path } = partsOf(request.target);
+  const requests = requestsOf(entryPoint, request);
   const resolution = router.resolve(requests);
   const { listener } = resolution;
   const certificate = scheme === 'https' ? router.certificate(entryPoint, host) : undefined;

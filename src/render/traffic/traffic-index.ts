@@ -24,7 +24,11 @@ interface Sections {
   canary: 'canary';
   fault: 'fault';
   reservation: 'reservation';
+  handoff: 'handoff';
+  sharing: 'handoff';
 }
+
+const SECONDARY_STARTS = ['use', 'alias', 'sharing'].map((section) => section + SEPARATOR);
 
 /** A session's copy-on-write view of the index. */
 export class TrafficDraft {
@@ -75,6 +79,12 @@ function keysOf(declaration: Declaration): readonly string[] {
       return [join(kind, record.entryPoint, record.table ?? '', record.host, record.path, record.pathType, owner)];
     case 'reservation':
       return [join(kind, record.host, owner)];
+    case 'handoff': {
+      const { entryPoint, host, path = '', to } = record;
+      const key = join(kind, entryPoint, reversed(host), path, owner);
+      const sharing = host === '*' ? [entryPoint, to.http, to.https] : [];
+      return [key, ...sharing.map((one) => join('sharing', one, key))];
+    }
     case 'fault':
       return [join(kind, owner.slice(owner.indexOf(SEPARATOR) + 1), owner, JSON.stringify(record))];
   }
@@ -82,7 +92,7 @@ function keysOf(declaration: Declaration): readonly string[] {
 
 /** Each declaration has one such key. */
 export function isPrimaryKey(key: string): boolean {
-  return !key.startsWith(`use${SEPARATOR}`) && !key.startsWith(`alias${SEPARATOR}`);
+  return !SECONDARY_STARTS.some((start) => key.startsWith(start));
 }
 
 /** Regular expressions have the empty path, because a lookup has to try all of a host's. */
@@ -157,7 +167,7 @@ export function* prefixesIn(
 
 export function entryPointsOf(index: TrafficIndex): ReadonlySet<string> {
   const names = new Set<string>();
-  for (const section of ['listener', 'route']) {
+  for (const section of ['listener', 'route', 'sharing']) {
     let key = index.nextHigherKey(section + SEPARATOR);
     while (key?.startsWith(section + SEPARATOR) === true) {
       const [, name = ''] = key.split(SEPARATOR);

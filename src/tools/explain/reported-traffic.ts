@@ -9,7 +9,7 @@ import type {
 } from '../../render/protocol/route-report.js';
 import type { AccessRule, TrafficRequest } from '../../render/protocol/traffic.js';
 import type { Declaration } from '../../render/traffic/declaration.js';
-import { patternsOf } from '../../render/traffic/router.js';
+import { patternsOf } from '../../render/traffic/hosts.js';
 import { NO_TRAFFIC, TrafficDraft, type TrafficIndex } from '../../render/traffic/traffic-index.js';
 import { mapValues, reveal } from '../../render/traffic/withheld.js';
 import { type LiveObject, revisionReader } from '../live/live-objects.js';

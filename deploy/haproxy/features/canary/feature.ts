@@ -1,5 +1,5 @@
 // Canaries. ingress/canary/canary.ts finds those of a backend.
-import type { Upstream } from '../../backend/model.js';
+import type { LogFormat, Upstream } from '../../backend/model.js';
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS } from './annotations.js';
 
@@ -23,7 +23,8 @@ declare module '../../backend/model.js' {
   }
   interface FeatureSnippets {
     'backend-canary': { canaries: Canary[] };
-    'frontend-canary': undefined;
+    /** `continues` is the condition of the requests that need the frontend's later rules. */
+    'frontend-canary': { continues: LogFormat | undefined };
   }
 }
 

@@ -1,6 +1,7 @@
 import type { Fault } from 'rendergate';
 import { rankOf } from '../../common/claims.js';
 import { objectKey } from '../../common/instance.js';
+import { isSharedGateway } from '../../features/shared-gateway/settings.js';
 import { checkListenerAccess } from '../access.js';
 import { markForeignListeners } from '../hosts/ownership.js';
 import { limitCertificateNames, limitReferences } from '../limits.js';
@@ -33,13 +34,14 @@ export function publishListenerSetSpec(instance: ListenerSetInstance): void {
 
   // Its listeners keep their hostnames, whose requests must not reach the routes of a less specific listener.
   if (rejected) for (const listener of listeners) listener.rejected ??= rejected;
+  const sharing = isSharedGateway(instance.extraContext, parent) ? 'ingresses' : 'listeners';
   // Any listener can lose a conflict, so the certificates of one must not depend on another.
   const certificates = listeners.map((listener) => {
     const secure = terminatesTls(listener) ? [{ listener, candidates: readCertificates(instance, listener) }] : [];
-    return useCertificates(instance, listener.port, secure, true);
+    return useCertificates(instance, listener.port, secure, sharing);
   });
   limitReferences(listeners);
-  limitCertificateNames(instance, listeners, certificates);
+  limitCertificateNames(instance, listeners, certificates, sharing);
   shared.publish('listener-set', key, { parent, ...(rejected && { rejected }) });
   shared.publish(`listener sets of ${keyOf(parent)}`, key, { key, rank: setRank(instance), listeners, certificates });
 }

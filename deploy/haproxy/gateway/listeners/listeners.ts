@@ -3,6 +3,7 @@ import { isName, isPort, listOf } from '../../common/fields.js';
 import type { GatewayListener } from '../../common/gateway-api.js';
 import { includesHost, parseHost } from '../../common/hostnames.js';
 import { type Subject, warn } from '../../common/instance.js';
+import { fitsSharedPorts, isSharedGateway } from '../../features/shared-gateway/settings.js';
 import { canSharePort, isSupported, PROTOCOL_FIX, unsupportedProtocol } from './protocols.js';
 import { readRouteKinds } from './route-kinds.js';
 import type { Listener, ListenerOwner, ListenerSpec, ObjectName, Problem } from '../types.js';
@@ -10,13 +11,18 @@ import { listenerFilterProblem } from '../unknown-fields.js';
 
 export const MAX_LISTENERS = 64;
 const MAX_ID_LENGTH = 120;
+const NO_SHARED_PORT: Problem = {
+  reason: 'PortUnavailable',
+  field: 'port',
+  message: 'this Gateway has the ports of the Ingresses; use HTTP on port 80, HTTPS on port 443, or another Gateway',
+};
 
 export function isValid({ rejected, lacksCertificate }: ListenerSpec): boolean {
   return !rejected && !lacksCertificate;
 }
 
 /** Whether a listener's hostname includes a name, which can be a wildcard too. */
-export function matchesName({ hostname = '*' }: ListenerSpec, name: string): boolean {
+export function matchesName({ hostname = '*' }: Pick<Listener, 'hostname'>, name: string): boolean {
   return includesHost(hostname, name);
 }
 
@@ -80,7 +86,15 @@ function readListener(
   if (protocol === 'TLS' && tls?.mode === 'Passthrough') listener.passthrough = true;
   const filterProblem = listenerFilterProblem(filters);
   if (filterProblem) listener.rejected = filterProblem;
-  if (!isSupported(listener)) listener.rejected = unsupportedProtocol(listener);
+  if (!isSupported(listener)) {
+    listener.rejected = unsupportedProtocol(listener);
+  } else if (
+    isSharedGateway(instance.extraContext, gateway) &&
+    !fitsSharedPorts(instance.extraContext, port, protocol)
+  ) {
+    listener.rejected = NO_SHARED_PORT;
+    listener.lacksSharedPort = true;
+  }
   return listener;
 }
 

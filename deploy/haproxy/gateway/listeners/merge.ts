@@ -1,6 +1,7 @@
 // ListenerSets belong to other tenants than their Gateway, so nothing here may fail, however many or large they are.
 import { sortBy } from 'rendergate';
 import { objectKey } from '../../common/instance.js';
+import { isSharedGateway } from '../../features/shared-gateway/settings.js';
 import { publishCrtList } from '../tls/crt-list-file.js';
 import { broaderHolder, type Holder, type PortHolders } from '../hosts/holders.js';
 import { keepOwnedHosts } from '../hosts/kept-hosts.js';
@@ -132,7 +133,7 @@ function noteOverlaps(holders: PortHolders): void {
   }
 }
 
-/** Claims a Pod port, and publishes the crt-list. */
+/** Claims a Pod port, and publishes the crt-list. The shared Gateway has those of the Ingresses. */
 function publishPort(
   instance: GatewayInstance,
   spec: GatewaySpec,
@@ -144,6 +145,7 @@ function publishPort(
   const ownSocket = spec.sockets.find((socket) => socket.port === port);
   const request: SocketRequest = ownSocket ?? { name: socketName(instance.renderSubject, port), port };
   const { name } = request;
+  if (isSharedGateway(instance.extraContext, instance.renderSubject)) return { name, port };
   claimPort(instance, request, ownSocket !== undefined);
   const listeners = [...ownOnPort(own, port), ...holders.values()].map(({ listener }) => listener);
   if (!listeners.some(terminatesTls)) return { name, port };

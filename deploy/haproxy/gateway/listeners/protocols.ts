@@ -4,6 +4,7 @@ import type { Problem } from '../types.js';
 interface HasProtocol {
   protocol: string;
   passthrough?: true;
+  lacksSharedPort?: true;
 }
 
 export const PROTOCOL_FIX = 'use HTTP, HTTPS, TLS or TCP';
@@ -17,8 +18,9 @@ export function isStream({ protocol }: HasProtocol): boolean {
   return protocol === 'TLS' || protocol === 'TCP';
 }
 
+/** Any other listener has no port, and conflicts with nothing. */
 export function isSupported(listener: HasProtocol): boolean {
-  return isHttp(listener) || isStream(listener);
+  return (isHttp(listener) || isStream(listener)) && !listener.lacksSharedPort;
 }
 
 export function usesTls({ protocol }: HasProtocol): boolean {

@@ -3,6 +3,7 @@ import { winnerOf } from '../../common/cells.js';
 import { type Instance, objectKey } from '../../common/instance.js';
 import { hostScore } from '../../features/host-ownership/reservations.js';
 import { enforcesOwnership } from '../../features/host-ownership/settings.js';
+import { isSharedGateway } from '../../features/shared-gateway/settings.js';
 import { keptHostsOf } from '../hosts/kept-hosts.js';
 import { plannedSource } from '../index/sources.js';
 import { isHttp, isStream } from './protocols.js';
@@ -36,7 +37,8 @@ export function listenerEntries(
 }
 
 /** The sockets of a Gateway that have a programmed HTTP or HTTPS listener. */
-export function boundSockets(instance: Pick<Instance, 'renderSubject' | 'shared'>): BoundSocket[] {
+export function boundSockets(instance: Pick<Instance, 'renderSubject' | 'shared' | 'extraContext'>): BoundSocket[] {
+  if (isSharedGateway(instance.extraContext, instance.renderSubject)) return [];
   return socketNames(instance, isHttp).map((name) => winnerOf(instance.shared, 'gateways', 'socket', name));
 }
 

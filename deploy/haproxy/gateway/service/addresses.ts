@@ -1,11 +1,12 @@
 // A Gateway requests an address from the load balancer, which decides whether it is in a pool. Nothing checks externalIPs,
 // which receive the cluster's traffic to any address, so other Service types get only what the operator has set aside.
-import { serviceAddresses } from '../../common/addresses.js';
+import { serviceAddresses, statusAddresses } from '../../common/addresses.js';
 import { rankOf } from '../../common/claims.js';
 import { listOf } from '../../common/fields.js';
 import { objectKey } from '../../common/instance.js';
 import { bitsOf, isInNetwork } from '../../common/ip-address.js';
 import type { Address } from '../../common/kubernetes.js';
+import { isSharedGateway } from '../../features/shared-gateway/settings.js';
 import { requestedByAnnotation } from './address-annotations.js';
 import { CLUSTER, isClusterOnly } from './routability.js';
 import { serviceOf, unusableAddress } from './service.js';
@@ -15,12 +16,20 @@ import type { GatewayAddress, GatewayInstance, Problem } from '../types.js';
 const MAX_STATUS_ADDRESSES = 16;
 /** Unspecified, loopback, link-local and multicast. */
 const NOT_UNICAST = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3', '::/8', 'fe80::/10', 'ff00::/8'];
+const OWN_ADDRESS: Problem = {
+  reason: 'UnsupportedAddress',
+  field: 'spec.addresses',
+  message: 'spec.addresses cannot be set, because this Gateway has the addresses of the Ingresses; remove it',
+};
 
 /** Reads the requested addresses and publishes the claims. The Gateway whose Service has an address wins it, and otherwise the oldest. */
 export function claimAddresses(instance: GatewayInstance): {
   addresses: GatewayAddress[];
   problem: Problem | undefined;
 } {
+  if (isSharedGateway(instance.extraContext, instance.renderSubject)) {
+    return { addresses: [], problem: listOf(instance.item.spec?.addresses).length > 0 ? OWN_ADDRESS : undefined };
+  }
   const given = listOf(instance.item.spec?.addresses).map((one) => ({
     type: one?.type ?? 'IPAddress',
     value: one?.value ?? '',
@@ -103,11 +112,13 @@ export function isAssigned({ type, value }: GatewayAddress, assigned: GatewayAdd
 }
 
 function addressesOf(instance: GatewayInstance): readonly Address[] {
-  const { hasServices, useListenerPorts, bindAddresses } = gatewaySettings(instance.extraContext);
+  const { extraContext, controller, shared, renderSubject } = instance;
+  if (isSharedGateway(extraContext, renderSubject)) return statusAddresses(extraContext, controller, shared);
+  const { hasServices, useListenerPorts, bindAddresses } = gatewaySettings(extraContext);
   const service = serviceOf(instance);
   if (service) return serviceAddresses(service);
   if (hasServices || !useListenerPorts) return [];
-  const published = listOf(instance.extraContext.publishedAddresses);
+  const published = listOf(extraContext.publishedAddresses);
   // "*", 0.0.0.0 and :: are not addresses that a client can use.
   return published.length > 0
     ? published

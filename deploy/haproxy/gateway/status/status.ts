@@ -1,5 +1,6 @@
 import { KEEP_LAST } from '../../common/addresses.js';
 import type { KubernetesObject } from '../../common/kubernetes.js';
+import { isSharedGateway } from '../../features/shared-gateway/settings.js';
 import { assignedAddresses, isAssigned } from '../service/addresses.js';
 import { clientCertificateOf } from '../tls/client-certificate.js';
 import { condition, GATEWAY_GROUP } from './conditions.js';
@@ -112,10 +113,17 @@ function missingAddress(
   const missing = spec.addresses.find((address) => !isAssigned(address, assigned));
   if (assigned.length > 0 && !missing) return undefined;
   const wanted = missing ? missing.value || `an address of type ${missing.type}` : 'an address';
-  const message = gatewaySettings(instance.extraContext).hasServices
+  return { reason: 'AddressNotAssigned', message: howToGet(instance, wanted) };
+}
+
+function howToGet(instance: GatewayInstance, wanted: string): string {
+  const { extraContext, renderSubject } = instance;
+  if (isSharedGateway(extraContext, renderSubject)) {
+    return 'waiting for the Ingresses to get an address, from extraContext.publishService or publishedAddresses';
+  }
+  return gatewaySettings(extraContext).hasServices
     ? `waiting for Service ${serviceName(instance)} in rendergate's namespace to get ${wanted}`
     : `to get ${wanted}, set extraContext.gateway.service.selector, or useListenerPorts and publishedAddresses`;
-  return { reason: 'AddressNotAssigned', message };
 }
 
 /** @param options Why the whole object is not served, and the reason of Programmed if that is False. */

@@ -4,10 +4,19 @@ import { isPort, listOf } from '../../common/fields.js';
 import type { ObjectReference } from '../../common/gateway-api.js';
 import { warn } from '../../common/instance.js';
 import type { Optional } from '../../common/kubernetes.js';
+import { isSharedGateway } from '../../features/shared-gateway/settings.js';
 import { type FileSource, publishCaBundle, readCaBundle } from '../../tls/secret-files.js';
 import { chainProblem } from '../../tls/trust-anchors.js';
 import { resolveReference } from './tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec, Problem } from '../types.js';
+
+const SHARED_PORT: Problem = {
+  reason: 'UnsupportedValue',
+  field: 'spec.tls.frontend',
+  message:
+    'the port of the Ingresses cannot verify the clients of one Gateway, so this listener is closed; ' +
+    'use another Gateway, or an Ingress with auth-tls-secret',
+};
 
 /** Publishes the CA files, and adds their problems to the listeners. */
 export function readValidations(
@@ -36,6 +45,10 @@ function readValidation(
   const override = listOf(frontend?.perPort).find((entry) => isPort(port) && entry?.port === port);
   const validation = (override?.tls ?? frontend?.default)?.validation;
   if (!validation) return 'none';
+  if (isSharedGateway(instance.extraContext, instance.renderSubject)) {
+    for (const listener of listeners) listener.rejected ??= SHARED_PORT;
+    return 'unusable';
+  }
   const results = listOf(validation.caCertificateRefs).map((ref) => readCa(instance, ref));
   const bundles = results.filter((result) => 'pem' in result);
   const problems = results.filter((result) => 'reason' in result);

@@ -4,6 +4,7 @@ import { gatewayEntryPoint } from '../../common/traffic.js';
 import { certificateFile } from '../../tls/certificates.js';
 import { type Holder, holderOf, type PortHolders } from '../hosts/holders.js';
 import { terminatesTls } from '../listeners/protocols.js';
+import { entriesForKeptHost } from './crt-list.js';
 import type { Certificates, CrtListEntry, GatewayInstance, SocketRequest } from '../types.js';
 
 interface Line extends CrtListEntry {
@@ -60,14 +61,12 @@ function linesOf(own: CrtListEntry[], holders: PortHolders, kept: PortHolders): 
   return lines;
 }
 
-/** A kept host needs a line of its own, or it would get the certificate of the wildcard that it is kept from. */
+/** Those that `linesOf` does not have. */
 function linesOfKept(own: Certificates | undefined, kept: PortHolders): Line[] {
   return [...kept].flatMap(([host, holder]) => {
-    const { entries = [], fallback } = (holder.order === 0 ? own : holder.certificates) ?? {};
-    if (!terminatesTls(holder.listener) || entries.some((entry) => entry.host === host)) return [];
-    const covering = entries.filter((entry) => entry.host === wildcardOf(host));
-    const chosen = covering.length === 0 && fallback ? [{ secret: fallback, isEcdsa: false }] : covering;
-    return chosen.map((entry) => ({ ...entry, host, holder }));
+    const certificates = (holder.order === 0 ? own : holder.certificates) ?? { entries: [] };
+    if (!terminatesTls(holder.listener) || certificates.entries.some((entry) => entry.host === host)) return [];
+    return entriesForKeptHost(certificates, host).map((entry) => ({ ...entry, holder }));
   });
 }
 

@@ -4,7 +4,7 @@ import { sortBy } from 'rendergate';
 import { isHost, wildcardOf } from '../../common/hostnames.js';
 import { type Candidate, chooseCertificates } from '../../tls/certificate-choice.js';
 import { matchesName } from '../listeners/listeners.js';
-import type { Certificates, ListenerSpec } from '../types.js';
+import type { Certificates, CrtListEntry, ListenerSpec } from '../types.js';
 
 export interface TlsListener {
   listener: ListenerSpec;
@@ -12,20 +12,32 @@ export interface TlsListener {
 }
 
 /**
- * The certificates for listeners of one object and port.
- * @param isShared Another object can supply the port's default certificate, unless a listener here has no hostname.
+ * Who else has certificates on a port. Another object with listeners can supply the default certificate, unless a listener
+ * here has no hostname. The Ingresses always supply it.
  */
-export function certificatesOf(listeners: TlsListener[], isShared: boolean): Certificates {
+export type PortSharing = 'nobody' | 'listeners' | 'ingresses';
+
+/** The certificates for listeners of one object and port. */
+export function certificatesOf(listeners: TlsListener[], sharing: PortSharing): Certificates {
   const specificFirst = sortBy(listeners, ({ listener }) =>
     isExact(listener) ? -256 : -(listener.hostname?.length ?? 0),
   );
-  const broadest = specificFirst.findLast(({ listener }) => !isExact(listener));
+  const broadest = sharing === 'ingresses' ? undefined : specificFirst.findLast(({ listener }) => !isExact(listener));
   const fallback = broadest?.candidates.find(({ isCurrent }) => isCurrent) ?? broadest?.candidates[0];
-  const chosen = certificatesByName(specificFirst, isShared && broadest?.listener.hostname ? undefined : fallback);
+  const isDefault = sharing === 'nobody' || !broadest?.listener.hostname;
+  const chosen = certificatesByName(specificFirst, isDefault ? fallback : undefined);
   const entries = [...chosen].flatMap(([host, candidates]) =>
     candidates.map(({ secret, keyType }) => ({ secret, host, isEcdsa: keyType === 'ec' })),
   );
   return { entries, ...(fallback && { fallback: fallback.secret }) };
+}
+
+/** A kept host needs a line of its own, or it would get the certificate of the wildcard that it is kept from. */
+export function entriesForKeptHost({ entries, fallback }: Certificates, host: string): CrtListEntry[] {
+  const named = entries.filter((entry) => entry.host === host);
+  const covering = named.length > 0 ? named : entries.filter((entry) => entry.host === wildcardOf(host));
+  const chosen = covering.length === 0 && fallback ? [{ secret: fallback, isEcdsa: false }] : covering;
+  return chosen.map((entry) => ({ ...entry, host }));
 }
 
 /** @param listeners The most specific first. */

@@ -10,24 +10,21 @@ import { certificateFile, warnOutsideValidity } from '../../tls/certificates.js'
 import { leafOf, secretProblem } from '../../tls/secret.js';
 import { securityLevel } from '../../tls/security-level.js';
 import { GATEWAY_GROUP } from '../status/conditions.js';
-import { certificatesOf, type TlsListener } from './crt-list.js';
+import { certificatesOf, type PortSharing, type TlsListener } from './crt-list.js';
 import { isValid, matchesName } from '../listeners/listeners.js';
 import type { Certificates, ListenerOwner, ListenerSpec, Problem } from '../types.js';
 
 const CERTIFICATES = 'tls.certificateRefs';
 
-/**
- * Chooses among the certificates of the valid listeners of one port, and asks for their files.
- * @param isShared Other objects can have listeners on the port.
- */
+/** Chooses among the certificates of the valid listeners of one port, and asks for their files. */
 export function useCertificates(
   instance: ListenerOwner,
   port: number,
   listeners: TlsListener[],
-  isShared: boolean,
+  sharing: PortSharing,
 ): Certificates {
   const served = listeners.filter(({ listener }) => isValid(listener));
-  const certificates = certificatesOf(served, isShared);
+  const certificates = certificatesOf(served, sharing);
   const used = new Set([certificates.fallback, ...certificates.entries.map(({ secret }) => secret)]);
   for (const secret of unique(served.flatMap(({ candidates }) => candidates.map((one) => one.secret)))) {
     if (used.has(secret)) instance.shared.publish('secret', secret, certificateFile(secret));

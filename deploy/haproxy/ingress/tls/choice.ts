@@ -1,26 +1,44 @@
-// Chooses among the certificates that Ingresses and the operator offer for a host.
+// Chooses among the certificates that Ingresses, the shared Gateway and the operator offer for a host.
 import { sortBy } from 'rendergate';
 import type { Rank } from '../../common/cells.js';
 import { namespaceOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
 import type { Instance } from '../../common/instance.js';
+import { listenerCertificates } from '../../features/shared-gateway/cells.js';
 import { type Candidate, candidateOf, FIT, type Fit, fitOf, isStandIn } from '../../tls/certificate-choice.js';
 import { certificateFile } from '../../tls/certificates.js';
 import { leafOf } from '../../tls/secret.js';
 
 export type Chooser = Pick<Instance, 'shared' | 'resources' | 'clock' | 'extraContext'>;
 
-/** The certificates of one Ingress for a name, or the default certificate. */
+/** The certificates of one object for a name, or the default certificate. */
 export type Offer = {
   /** One for each key type. `file` is the path in the output. */
   certificates: { file: string; secret: string }[];
   hasEcdsa: boolean;
   fit: Fit;
-  /** That of the Ingress. The default certificate has none. */
+  /** That of the object. The default certificate has none. */
   rank: Rank | null;
   /** As in ingress-nginx, the default certificate replaces one for other names, even if it has other names too. */
   yieldsToDefault?: true;
 };
+
+/** The certificate that fits best. Of equal ones, the shared Gateway's wins unless an Ingress has a rule for the name. */
+export function chooseOffer(instance: Chooser, name: string): Offer | undefined {
+  const ofIngresses = ingressOffer(instance, name);
+  const ofGateway = gatewayOffer(instance, name);
+  if (!ofGateway) return ofIngresses;
+  return bestOf(serverOf(instance, name) ? [ofIngresses, ofGateway] : [ofGateway, ofIngresses]);
+}
+
+function gatewayOffer(instance: Chooser, name: string): Offer | undefined {
+  const { rank, secrets = [] } = listenerCertificates(instance, name) ?? {};
+  const chosen = secrets.flatMap((secret) => {
+    const candidate = secretCandidate(instance, secret);
+    return candidate ? [{ ...candidate, file: `certs/${certificateFile(secret)}` }] : [];
+  });
+  return rank && chosen.length > 0 ? offerFrom(chosen, name, rank) : undefined;
+}
 
 /**
  * The certificate that fits best among those that may serve the name. Of equal ones, the first in this order wins:
@@ -32,7 +50,7 @@ export type Offer = {
  *
  * So whoever takes over at an expiry had the older claim, and nobody gains by waiting for one.
  */
-export function chooseOffer(instance: Chooser, name: string): Offer | undefined {
+function ingressOffer(instance: Chooser, name: string): Offer | undefined {
   const { shared } = instance;
   const server = serverOf(instance, name);
   const own = offerOf(instance, server, name);
@@ -78,9 +96,13 @@ function defaultOffer(instance: Chooser, name: string): Offer | undefined {
   return offerFrom([{ ...candidate, file }], name, null);
 }
 
-export function defaultCandidate({ resources, clock, extraContext }: Omit<Chooser, 'shared'>): Candidate | undefined {
-  const secret = extraContext.defaultCertificate;
-  if (!secret) return undefined;
+export function defaultCandidate(instance: Omit<Chooser, 'shared'>): Candidate | undefined {
+  const secret = instance.extraContext.defaultCertificate;
+  return secret ? secretCandidate(instance, secret) : undefined;
+}
+
+/** @param secret "namespace/name" */
+function secretCandidate({ resources, clock }: Omit<Chooser, 'shared'>, secret: string): Candidate | undefined {
   const [namespace = '', name = ''] = secret.split('/');
   const leaf = leafOf(resources.secrets.find(namespace, name)?.data);
   return leaf && candidateOf(clock, secret, leaf);

@@ -1,13 +1,14 @@
-import { sortBy, unique } from 'rendergate';
+import { type SafeText, sortBy, text, unique } from 'rendergate';
+import { join } from '../../backend/words.js';
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { namespaceOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
-import { objectKey, type PlanReader, warn } from '../../common/instance.js';
+import { type PlanReader, warn } from '../../common/instance.js';
 import { ingressPlanOf } from '../claims.js';
 import type { ClientAuthClaim } from '../types.js';
 import { type ClientFiles, splitIntoLines } from './line-groups.js';
 
-interface CertificateEntry {
+export interface CertificateEntry {
   file: string;
   hosts: string[];
   clientAuth?: ClientFiles | undefined;
@@ -43,7 +44,6 @@ export function hasCertificate({ shared }: Pick<PlanReader, 'shared'>, host: str
 
 /** The lines that this Ingress writes. */
 export function certificateEntries(instance: PlanReader): CertificateEntry[] {
-  const { shared } = instance;
   const plan = ingressPlanOf(instance);
   if (!plan) return [];
   const defaults = plan.certificates.flatMap(({ file, hosts, isDefault }) =>
@@ -52,18 +52,35 @@ export function certificateEntries(instance: PlanReader): CertificateEntry[] {
       .flatMap((host) => entriesFor(instance, file, host, true)),
   );
   const listed = unique(plan.certificates.flatMap(({ hosts }) => hosts));
+  return [...servedEntries(instance, plan.rank, listed), ...defaults];
+}
+
+/** @param listed The names for which the object with this rank asks for TLS. */
+export function servedEntries(instance: PlanReader, rank: Rank, listed: string[]): CertificateEntry[] {
+  const { shared } = instance;
   const wildcards = listed.flatMap((name) => {
     const served = name.startsWith('*') ? shared.select('host-certificates', 'served', name) : undefined;
-    if (served?.rank !== plan.rank) return [];
+    if (served?.rank !== rank) return [];
     return (served.files ?? []).flatMap((file) => entriesFor(instance, file, name, served.hasEcdsa === true));
   });
-  const groups = (shared.select('host-certificates', 'line-groups', objectKey(instance)) ?? [])
-    .filter(({ id }) => shared.select('host-certificates', 'line-writer', id) === plan.rank)
+  const groups = (shared.select('host-certificates', 'line-groups', rank) ?? [])
+    .filter(({ id }) => shared.select('host-certificates', 'line-writer', id) === rank)
     .flatMap(({ id, file, clientAuth }) => {
       const names = shared.selectValues('host-certificates', `names of ${id}`);
       return splitIntoLines(names).map((hosts) => ({ file, hosts, clientAuth }));
     });
-  return [...groups, ...wildcards, ...defaults];
+  return [...groups, ...wildcards];
+}
+
+/** Whole lines. Client certificates are optional here, because backends require them. */
+export function crtListLines(entries: CertificateEntry[]): SafeText {
+  const lineOf = ({ file, hosts, clientAuth, excluded = [] }: CertificateEntry): SafeText => {
+    const crl = clientAuth?.crl ? text` crl-file ${clientAuth.crl}` : text``;
+    const options = clientAuth?.ca ? text` [verify optional ca-file ${clientAuth.ca}${crl}]` : text``;
+    const filters = [...excluded.map((name) => text` !${name}`), ...hosts.map((host) => text` ${host}`)];
+    return text`${file}${options}${join(filters, text``)}\n`;
+  };
+  return join(entries.map(lineOf), text``);
 }
 
 /** The default certificate needs an entry for a host only to ask for client certificates. */

@@ -1,9 +1,11 @@
 // Publishes the names that get a certificate of this Ingress, for the crt-list.
 import { type IfFits, text, unique } from 'rendergate';
+import type { Rank } from '../../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
-import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
+import { listenerCertificates } from '../../features/shared-gateway/cells.js';
 import { ingressPlanOf } from '../claims.js';
 import type { IngressPlan } from '../types.js';
 import { chooseOffer, type Offer, wildcardOffer } from './choice.js';
@@ -16,6 +18,9 @@ type ServingInstance = Instance & { ifFits: IfFits };
 /** A name, and the certificates that it gets. */
 type Choice = { name: string; offer: Offer };
 
+/** The object that publishes choices, and the names for which it asks for TLS. */
+type Publisher = { rank: Rank; listed: Set<string> };
+
 export function publishServedCertificates(instance: ServingInstance): void {
   const plan = ingressPlanOf(instance);
   if (!plan) return;
@@ -24,9 +29,13 @@ export function publishServedCertificates(instance: ServingInstance): void {
   const covered = hostsOf(plan).filter((host) => listed.has(wildcardOf(host)));
   const own = choicesFor(instance, [...listed, ...covered]);
   warnAboutOthers(instance, plan, own);
-  const groups = publishChoices(instance, plan, [...own.values()]);
+  const groups = publishChoices(instance, publisherOf(plan), [...own.values()]);
   groups.push(...publishForNeighbors(instance, plan, listed));
-  if (groups.length > 0) instance.shared.publish('line-groups', objectKey(instance), groups);
+  if (groups.length > 0) instance.shared.publish('line-groups', plan.rank, groups);
+}
+
+function publisherOf({ rank, certificates }: IngressPlan): Publisher {
+  return { rank, listed: new Set(certificates.flatMap(({ hosts }) => hosts)) };
 }
 
 function choicesFor(instance: Instance, names: readonly string[]): Map<string, Choice> {
@@ -50,7 +59,7 @@ function publishForNeighbors(instance: ServingInstance, plan: IngressPlan, liste
   if (hosts.length === 0) return [];
   let groups: LineGroup[] = [];
   const fitted = instance.ifFits(() => {
-    groups = publishChoices(instance, plan, [...choicesFor(instance, hosts).values()]);
+    groups = publishChoices(instance, publisherOf(plan), [...choicesFor(instance, hosts).values()]);
     return text``;
   });
   if (fitted) return groups;
@@ -59,19 +68,18 @@ function publishForNeighbors(instance: ServingInstance, plan: IngressPlan, liste
 }
 
 /** Several Ingresses of a namespace can publish one choice. Returns the groups of lines that this one may have to write. */
-function publishChoices(instance: Instance, plan: IngressPlan, choices: Choice[]): LineGroup[] {
+export function publishChoices(instance: Instance, own: Publisher, choices: Choice[]): LineGroup[] {
   const { shared, traffic } = instance;
-  const listed = new Set(plan.certificates.flatMap(({ hosts }) => hosts));
   const groups = new Map<string, LineGroup>();
   for (const { name, offer } of choices) {
     if (isOtherNamespace(instance, offer.rank ?? undefined) || isImplied(instance, name, offer)) continue;
     const { certificates, hasEcdsa } = offer;
-    const isOwn = offer.rank === plan.rank && listed.has(name);
-    const rank = `${isOwn ? '' : '~~'}${plan.rank}`;
+    const isOwn = offer.rank === own.rank && own.listed.has(name);
+    const rank = `${isOwn ? '' : '~~'}${own.rank}`;
     const title = isOwn ? `the certificate for ${name}` : null;
     const isWildcard = name.startsWith('*');
     const files = certificates.map(({ file }) => file);
-    shared.publish('served', name, { rank: plan.rank, ...(isWildcard && { files, hasEcdsa }) }, { rank, title });
+    shared.publish('served', name, { rank: own.rank, ...(isWildcard && { files, hasEcdsa }) }, { rank, title });
     for (const { secret } of certificates) {
       traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: name, secret, rank });
     }
@@ -83,13 +91,13 @@ function publishChoices(instance: Instance, plan: IngressPlan, choices: Choice[]
       groups.set(group.id, group);
     }
   }
-  for (const id of groups.keys()) shared.publish('line-writer', id, plan.rank, { rank: plan.rank, title: null });
+  for (const id of groups.keys()) shared.publish('line-writer', id, own.rank, { rank: own.rank, title: null });
   return [...groups.values()];
 }
 
 /** Whether a host that nobody has listed gets this certificate from the entry of its wildcard anyway. */
 function isImplied(instance: Instance, name: string, offer: Offer): boolean {
-  if (instance.shared.select('routing', 'certificate', name)) return false;
+  if (instance.shared.select('routing', 'certificate', name) || listenerCertificates(instance, name)) return false;
   return wildcardOffer(instance, name)?.rank === offer.rank;
 }
 
