@@ -7,7 +7,7 @@ import { rendergate } from '../cli/run-cli.js';
 import { DOUBT } from '../mistakes/doubtful-values.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
-import { PAGES, PROMETHEUS_TUTORIAL, read, TASKS, TUTORIAL, yamlExamples } from './pages.js';
+import { PAGES, PROMETHEUS_TUTORIAL, read, SHARED_GATEWAY_GUIDE, TASKS, TUTORIAL, yamlExamples } from './pages.js';
 import { followPage, save } from './transcript.js';
 
 let scratch: Scratch;
@@ -19,7 +19,9 @@ beforeEach(() => {
 afterEach(() => scratch.remove());
 
 const WITH_COMMANDS = PAGES.filter(
-  (page) => ![TUTORIAL, PROMETHEUS_TUTORIAL, ...TASKS].includes(page) && read(page).includes('```console'),
+  (page) =>
+    ![TUTORIAL, PROMETHEUS_TUTORIAL, SHARED_GATEWAY_GUIDE, ...TASKS].includes(page) &&
+    read(page).includes('```console'),
 );
 
 const NEEDS_NGINX = 'docs/guides/other-checker.md';

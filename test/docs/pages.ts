@@ -25,6 +25,9 @@ export const TUTORIAL = 'docs/getting-started/first-ingress.md';
 /** Its commands need real nodes (test/node). */
 export const PROMETHEUS_TUTORIAL = 'docs/getting-started/prometheus-rules.md';
 
+/** So do its commands. */
+export const SHARED_GATEWAY_GUIDE = 'docs/guides/shared-gateway.md';
+
 /** The pages that need a cluster with rendergate. All build on the first. The login has a test of its own. */
 export const TASKS = [
   ...new Set(['docs/tasks/expose.md', ...PAGES.filter((page) => page.startsWith('docs/tasks/'))]),

@@ -12,6 +12,7 @@ import { kindMachine, localMachine } from './machines.js';
 import { prometheusTutorial } from './prometheus-tutorial.js';
 import { BEFORE_STREAM, RELEASE } from './release.js';
 import { SCENARIOS } from './scenarios.js';
+import { sharedGatewayGuide } from './shared-gateway.js';
 import { addShop } from './shop.js';
 import { upgradeFrom } from './upgrade.js';
 
@@ -26,6 +27,12 @@ interface Step {
 const { values, positionals } = parseArgs({ options: { kind: { type: 'boolean' } }, allowPositionals: true });
 const [images = '', ...chosen] = positionals;
 const comparison = new Comparison();
+
+const SHARED_GATEWAY: Step = {
+  name: 'shared-gateway',
+  group: 'tutorials',
+  run: (install) => sharedGatewayGuide(install, directory),
+};
 
 /** The incidents come before the upgrades, which leave other values than the defaults. */
 const STEPS: readonly Step[] = [
@@ -42,6 +49,7 @@ const STEPS: readonly Step[] = [
     image: 'prometheus',
     run: (install) => prometheusTutorial(install, directory),
   },
+  ...(values.kind ? [] : [SHARED_GATEWAY]),
   ...Object.entries({ 'upgrade-to-stream': BEFORE_STREAM, upgrade: RELEASE }).map(([name, commit]): Step => ({
     name,
     group: 'upgrades',

@@ -1,38 +1,19 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { mkdirSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { parse } from 'yaml';
 import { codeBlocks, PROMETHEUS_TUTORIAL, read } from '../docs/pages.js';
 import { type Bash, followPage } from '../docs/transcript.js';
-import { PROJECT_ROOT } from '../support/project.js';
 import { eventually, IMAGE, type Installation } from './installation.js';
+import { readerShell } from './reader-shell.js';
 
 const ALERTS = '--install-namespace=alerts';
 
 /** Follows the page beside the ingress install. The nodes have the images under the page's names, so no word is replaced. */
 export async function prometheusTutorial(install: Installation, state: string): Promise<string> {
-  const directory = join(state, 'tutorial');
-  mkdirSync(directory);
-  for (const name of ['dist', 'deploy']) symlinkSync(join(PROJECT_ROOT, name), join(directory, name));
+  const { directory, bash, outputs } = readerShell(install, state, 'tutorial');
   const { repository, tag } = parse(read('examples/prometheus/values.yaml')).image;
   for (const node of install.machine.nodes)
     await install.shell(`ctr -n k8s.io images tag --force ${IMAGE}:test ${repository}:${tag}`, node);
 
-  const outputs: string[] = [];
-  const bash: Bash = async (args) => {
-    const child = install.machine.client('env', ['-C', directory, 'timeout', '300', 'bash', ...args]);
-    child.stdin.end();
-    const [stdout, stderr, [status]] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'close'),
-    ]);
-    // followPage prints each exported variable to keep its value. The reader does not see that line.
-    outputs.push(stdout.replace(/^declare -x .*\n/gm, '') + stderr);
-    return { status, output: stdout + stderr };
-  };
   try {
     await followPage(PROMETHEUS_TUTORIAL, directory, bash);
     await assertOnlyValidRules(install);

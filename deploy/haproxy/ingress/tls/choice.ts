@@ -27,8 +27,14 @@ export type Offer = {
 export function chooseOffer(instance: Chooser, name: string): Offer | undefined {
   const ofIngresses = ingressOffer(instance, name);
   const ofGateway = gatewayOffer(instance, name);
-  if (!ofGateway) return ofIngresses;
-  return bestOf(serverOf(instance, name) ? [ofIngresses, ofGateway] : [ofGateway, ofIngresses]);
+  if (!ofGateway || !ofIngresses) return ofGateway ?? ofIngresses;
+  const [preferred, other] = serverOf(instance, name) ? [ofIngresses, ofGateway] : [ofGateway, ofIngresses];
+  return preferred.fit === FIT.outOfDate && isNewcomer(other, preferred) ? preferred : bestOf([preferred, other]);
+}
+
+/** Such an offer gains nothing by waiting for the other's expiry. */
+function isNewcomer({ rank }: Offer, { rank: earlier }: Offer): boolean {
+  return rank !== null && earlier !== null && rank > earlier && namespaceOf(rank) !== namespaceOf(earlier);
 }
 
 function gatewayOffer(instance: Chooser, name: string): Offer | undefined {
@@ -57,8 +63,8 @@ function ingressOffer(instance: Chooser, name: string): Offer | undefined {
   if (own?.fit === FIT.good) return own;
   const first = shared.select('routing', 'certificate', name);
   const claimed = first ? offerOf(instance, first, name) : wildcardOffer(instance, name);
-  const isNewcomer = first !== undefined && server !== undefined && first > server;
-  const best = isNewcomer && own?.fit === FIT.outOfDate ? own : bestOf([own, claimed]);
+  const isNewer = first !== undefined && server !== undefined && first > server;
+  const best = isNewer && own?.fit === FIT.outOfDate ? own : bestOf([own, claimed]);
   if (!best || best.fit === FIT.good) return best;
   const fallback = defaultOffer(instance, name);
   return bestOf(best.yieldsToDefault && best.fit === FIT.otherNames ? [fallback, best] : [best, fallback]);
