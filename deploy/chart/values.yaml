@@ -54,10 +54,24 @@ gatewayAPI:
   enabled: true
 
 gatewayClass:
-  # Creates the GatewayClass. `auto` is true only if Helm finds its CRD.
+  # Creates the GatewayClass. `auto` is true only if Helm finds its CRD, or with `sharedGateway.create`.
   create: auto
   # Empty: the name of the cluster-scoped objects.
   name: ""
+
+sharedGateway:
+  # Creates the Gateway `rendergate` in the install's namespace, and serves it on the address and ports of the
+  # Ingresses. It needs the Gateway API CRDs.
+  create: false
+  # The TLS Secrets of its HTTPS listener, such as `[{ name: wildcard }]`. One in another namespace needs a
+  # ReferenceGrant. Empty: `defaultCertificate` if that is in the install's namespace, and otherwise no such
+  # listener.
+  certificateRefs: []
+  # The namespaces whose routes and ListenerSets can attach, such as `{ matchLabels: { edge: public } }`. Empty:
+  # all.
+  namespaceSelector: {}
+  # Lets ListenerSets attach, which needs Gateway API 1.5. `auto` is true only if Helm finds their CRD.
+  listenerSets: auto
 
 admission:
   # `enforce` denies bad changes. `warn` admits them with a warning.

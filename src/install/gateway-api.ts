@@ -13,16 +13,21 @@ export function gatewayOwner(config: RenderConfig, { namespace }: InstallOptions
   return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: metadata(`${NAME}-gateways`, namespace) }];
 }
 
+export function gatewayClassName({ fullname, values }: InstallOptions): string {
+  return values.gatewayClass.name || fullname;
+}
+
 /** Only on request, because `kubectl apply` fails for it in a cluster without the CRD. */
-export function gatewayClass(config: RenderConfig, { fullname, values }: InstallOptions): Manifest[] {
+export function gatewayClass(config: RenderConfig, options: InstallOptions): Manifest[] {
   const { controller } = config.extraContext;
-  const { create, name } = values.gatewayClass;
-  if (create !== true || typeof controller !== 'string' || !servesGateways(config)) return [];
+  const { create } = options.values.gatewayClass;
+  const isWanted = create === 'auto' ? options.values.sharedGateway.create : create;
+  if (!isWanted || typeof controller !== 'string' || !servesGateways(config)) return [];
   return [
     {
       apiVersion: 'gateway.networking.k8s.io/v1',
       kind: 'GatewayClass',
-      metadata: metadata(name || fullname),
+      metadata: metadata(gatewayClassName(options)),
       spec: { controllerName: controller },
     },
   ];

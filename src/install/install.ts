@@ -25,6 +25,7 @@ import { networkPolicy, proxyNetworkPolicy } from './network.js';
 import { effectiveOptions, hasProxy } from './proxy.js';
 import { readerRoles, routeReportDefinition } from './route-reports.js';
 import { server } from './server.js';
+import { sharedGateway } from './shared-gateway.js';
 import { webhook } from './webhook.js';
 
 /** A group of objects in the printed file. */
@@ -59,6 +60,7 @@ export function installation(config: RenderConfig, given: InstallOptions): Secti
     ['Lets your own Pods read the published configuration.', followerAccess],
     ['Ingresses of this class are reviewed and served.', ingressClass],
     ['Gateways of this class are reviewed and served.', gatewayClass],
+    ['Routes that attach to this Gateway are served on the address of the Ingresses.', sharedGateway],
     ['Monitoring with Prometheus and Grafana.', monitoring],
     [WEBHOOK_NOTE, webhook],
   ];

@@ -7,6 +7,7 @@ import { nodeAddressSpec } from './haproxy-node.js';
 import { DEFAULT_TLS_SECRET, HAPROXY_NAME, type InstallOptions, NAME, withoutEmpty } from './manifest.js';
 import { describesProxy } from './proxy.js';
 import { serviceContext } from './services.js';
+import { sharedGatewayKey } from './shared-gateway.js';
 import { overlay, type ParsedValues } from './values.js';
 import { withWatchNamespaces } from './watch-namespaces.js';
 
@@ -55,6 +56,7 @@ function installContext({ values }: ParsedValues, { fullname, namespace }: Insta
     controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`,
     publishService: HAPROXY_NAME,
     ...(values.ingressClass.compatibility && { defaultCertificate: `${namespace}/${DEFAULT_TLS_SECRET}` }),
+    ...(values.sharedGateway.create && { sharedGateway: sharedGatewayKey(namespace) }),
     ...serviceContext(values),
   };
 }

@@ -16,6 +16,17 @@ export const REFUSALS = {
     `tcp.${port} is in the namespace ${namespace}, which is not watched: add it to watchNamespaces`,
   settingUnwatched: (setting, namespace, own) =>
     `extraContext.${setting} is in the namespace ${namespace}, which is not watched: add it to watchNamespaces, or move the object to ${own}`,
+  sharedGatewayOff: () =>
+    'sharedGateway.create needs Gateway API, which is off in this configuration; set gatewayAPI.enabled to true ' +
+    '(see docs/guides/configure.md#turning-gateway-api-off), or sharedGateway.create to false',
+  sharedGatewayUnwatched: (namespace) =>
+    `sharedGateway.create puts a Gateway in the namespace ${namespace}, which is not watched: add it to watchNamespaces`,
+  otherSharedGateway: (created) =>
+    `sharedGateway.create needs extraContext.sharedGateway to be ${created}; remove your own setting, or set sharedGateway.create to false`,
+  sharedGatewayWithoutCrds: () =>
+    'sharedGateway.create needs the Gateway API CRDs, which the cluster does not have; install them first (see docs/guides/gateway-api.md)',
+  listenerSetsWithoutCrd: () =>
+    'sharedGateway.listenerSets is true, but the cluster has no ListenerSet CRD; install Gateway API 1.5 or later, or set it to auto',
   hostPortWithHostNetwork: (name, hostPort, containerPort) =>
     `haproxy.hostPort.ports.${name} is ${hostPort}, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on ` +
     `${containerPort}; turn one of them off, or set extraContext.bind.${name} (see docs/guides/bare-metal.md)`,

@@ -134,8 +134,43 @@ export const valuesSchema = z.strictObject({
       create: z
         .literal([true, false, 'auto'])
         .default('auto')
-        .describe('Creates the GatewayClass. `auto` is true only if Helm finds its CRD.'),
+        .describe(
+          'Creates the GatewayClass. `auto` is true only if Helm finds its CRD, or with `sharedGateway.create`.',
+        ),
       name: name.describe('Empty: the name of the cluster-scoped objects.'),
+    })
+    .prefault({}),
+  sharedGateway: z
+    .strictObject({
+      create: z
+        .boolean()
+        .default(false)
+        .describe(
+          "Creates the Gateway `rendergate` in the install's namespace, and serves it on the address and ports of the Ingresses. It needs the Gateway API CRDs.",
+        ),
+      certificateRefs: z
+        .array(z.strictObject({ name: z.string(QUOTE).min(1), namespace: namespaceName.optional() }))
+        .default([])
+        .meta({ 'x-needs': 'create' })
+        .describe(
+          "The TLS Secrets of its HTTPS listener, such as `[{ name: wildcard }]`. One in another namespace needs a ReferenceGrant. Empty: `defaultCertificate` if that is in the install's namespace, and otherwise no such listener.",
+        ),
+      namespaceSelector: z
+        .strictObject({
+          matchLabels: z.record(z.string(), z.string(QUOTE)).optional(),
+          matchExpressions: list.unwrap().optional(),
+        })
+        .default({})
+        .meta({ 'x-needs': 'create' })
+        .describe(
+          'The namespaces whose routes and ListenerSets can attach, such as `{ matchLabels: { edge: public } }`. Empty: all.',
+        ),
+      listenerSets: z
+        .literal([true, false, 'auto'])
+        .default('auto')
+        .describe(
+          'Lets ListenerSets attach, which needs Gateway API 1.5. `auto` is true only if Helm finds their CRD.',
+        ),
     })
     .prefault({}),
   admission: z.strictObject({

@@ -4,7 +4,7 @@ import { expect } from '@jest/globals';
 import type { V1Ingress, V1Service } from '@kubernetes/client-node';
 import { PROJECT_ROOT } from '../support/project.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
-import { gateway } from '../deploy/gateway-objects.js';
+import { gateway, httpRoute } from '../deploy/gateway-objects.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
@@ -28,6 +28,7 @@ const WEB = [
 /** The Pods of this image are the ones that the uninstall waits for. */
 const NEXT_IMAGE = '--set=image.tag=next,server.drainSeconds=3,haproxy.drainSeconds=1';
 const BAD_SETTING = '--set=extraContext.defaults.timeout server=5 parsecs';
+const SHARED_GATEWAY = '--set=sharedGateway.create=true';
 const NO_CHECK = '--set=upgradeCheck=false';
 const SETTING = 'extraContext.defaults["timeout server"]';
 /** The host in the values of `helm create`. */
@@ -44,6 +45,12 @@ async function inventory(cluster: TestCluster): Promise<string[]> {
 scenario('helm install with only the image set', (step) => {
   let beforeInstall: readonly string[];
   let address: string;
+
+  step('names the missing CRDs of a shared Gateway', async (cluster) => {
+    const install = cluster.helm(['install', ...RENDERGATE, SHARED_GATEWAY, '--create-namespace']);
+
+    await expect(install).rejects.toThrow('sharedGateway.create needs the Gateway API CRDs');
+  });
 
   step('blocks no writes while its image cannot be pulled', async (cluster) => {
     await cluster.kubectl(['create', 'namespace', 'shop']);
@@ -91,7 +98,7 @@ scenario('helm install with only the image set', (step) => {
   });
 
   step('applies a changed value and stays armed during its own upgrade', async (cluster) => {
-    for (const kind of ['GatewayClass', 'Gateway']) await cluster.apply(gatewayCrd(kind));
+    for (const kind of ['GatewayClass', 'Gateway', 'HTTPRoute']) await cluster.apply(gatewayCrd(kind));
     await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);
     const disarmedRevisions = await watchWebhooks(cluster);
     await cluster.helm([
@@ -159,9 +166,26 @@ scenario('helm install with only the image set', (step) => {
     await expect(cluster.helm(test)).rejects.toThrow();
     expect(readFileSync(join(cluster.logs, 'rendergate_rendergate-config-test_check.log'), 'utf8')).toContain(SETTING);
 
-    await cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, '--wait', TIMEOUT]);
+    await cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, SHARED_GATEWAY, '--wait', TIMEOUT]);
     expect(await cluster.helm(test)).toContain('Succeeded');
   });
+
+  step(
+    'serves a route of the Gateway that this upgrade has created on the address of the Ingresses',
+    async (cluster) => {
+      const parentRefs = [{ namespace: 'rendergate', name: 'rendergate' }];
+      const rules = [{ backendRefs: [{ name: 'web', port: 80 }] }];
+      await cluster.apply(httpRoute('shop', 'web', { parentRefs, hostnames: ['route.local'], rules }));
+
+      await cluster.eventually(async () => {
+        expect(await cluster.get('gateway', 'rendergate', '-n', 'rendergate')).toMatchObject({
+          status: { addresses: [{ value: address }] },
+        });
+        expect(await cluster.curl(address, 'http://route.local/')).toMatch(/^web-/);
+      });
+      expect(await cluster.curl(address, WEB_URL)).toMatch(/^web-/);
+    },
+  );
 
   step('stops cleanly on uninstall and leaves only its namespace and the CRDs', async (cluster) => {
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
@@ -174,6 +198,7 @@ scenario('helm install with only the image set', (step) => {
         'configmap/kube-root-ca.crt',
         'customresourcedefinition.apiextensions.k8s.io/gatewayclasses.gateway.networking.k8s.io',
         'customresourcedefinition.apiextensions.k8s.io/gateways.gateway.networking.k8s.io',
+        'customresourcedefinition.apiextensions.k8s.io/httproutes.gateway.networking.k8s.io',
         'customresourcedefinition.apiextensions.k8s.io/renderconfigs.rendergate.dev',
         'customresourcedefinition.apiextensions.k8s.io/routereports.rendergate.dev',
         'namespace/rendergate',
@@ -183,12 +208,13 @@ scenario('helm install with only the image set', (step) => {
   });
 
   step('can be installed right after an uninstall', async (cluster) => {
-    const install = ['install', ...RENDERGATE, '--set=image.tag=missing'];
+    const install = ['install', ...RENDERGATE, '--set=image.tag=missing', SHARED_GATEWAY];
     await cluster.helm(install);
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
 
     await cluster.helm(install);
 
     expect(await cluster.kubectl(['get', 'namespace', 'rendergate-published'])).toContain('Active');
+    expect(await cluster.kubectl(['get', 'gateways', '-A', '-o', 'name'])).toMatch(/\/rendergate$/m);
   });
 });

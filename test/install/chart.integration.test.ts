@@ -77,6 +77,9 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['edge', ['overrides']],
     ['edge', ['gateways']],
     ['edge', ['gateways', 'no-gateways']],
+    ['rendergate', ['shared-gateway', 'default-certificate']],
+    ['edge', ['shared-gateway', 'default-certificate']],
+    ['edge', ['narrow-gateway']],
     ['edge', ['own-main-file']],
     ['edge', ['own-routes']],
     ['edge', ['own-kinds']],
@@ -144,6 +147,9 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['tcp: { "443": a/b:1 }', 'tcp.443 needs a port that is already in use'],
     ['tcp: { "8404": a/b:1, "18404": a/b:1 }', 'tcp.8404 needs a port that is already in use'],
     ['{ watchNamespaces: [shop], tcp: { "22": git/ssh:22 } }', 'tcp.22 is in the namespace git, which is not watched'],
+    ['{ sharedGateway: { create: true }, gatewayAPI: { enabled: false } }', 'needs Gateway API, which is off'],
+    ['{ sharedGateway: { create: true }, watchNamespaces: [shop] }', 'which is not watched: add it to watchNamespaces'],
+    ['{ sharedGateway: { create: true }, extraContext: { sharedGateway: a/b } }', 'remove your own setting'],
   ])('refuses the contradiction in %s, as `manifests` does', (text, message) => {
     const file = join(scratch.path, 'values.yaml');
     writeFileSync(file, text);
@@ -176,6 +182,15 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
   it('creates the GatewayClass if the cluster has its CRD', () => {
     const { stdout } = helm('template', '--api-versions', 'gateway.networking.k8s.io/v1/GatewayClass');
     expect(stdout).toContain('\nkind: GatewayClass\n');
+  });
+
+  it('lets ListenerSets attach to the shared Gateway if the cluster has their CRD', () => {
+    const template = ['template', '-s', 'templates/shared-gateway.yaml', '--set=sharedGateway.create=true'];
+    const allowed = (...args: string[]): unknown => parse(helm(...template, ...args).stdout).spec.allowedListeners;
+    const crd = '--api-versions=gateway.networking.k8s.io/v1/ListenerSet';
+    expect(allowed(crd)).toEqual({ namespaces: { from: 'All' } });
+    expect(allowed()).toBeUndefined();
+    expect(allowed(crd, '--set=sharedGateway.listenerSets=false')).toBeUndefined();
   });
 
   it('warns of a redirect loop if port 443 leads to the HTTP port and nothing tells the scheme', () => {

@@ -18,6 +18,11 @@ fallbacks:
   gatewayClass:
     create: auto
     name: ""
+  sharedGateway:
+    create: false
+    certificateRefs: []
+    namespaceSelector: {}
+    listenerSets: auto
   admission:
     timeoutSeconds: 10
   extraContext: {}
@@ -154,6 +159,7 @@ valueLevels:
       - ingressClass
       - gatewayAPI
       - gatewayClass
+      - sharedGateway
       - extraContext
       - acceptLoss
       - ownConfig
@@ -164,6 +170,14 @@ valueLevels:
       - networkPolicy
       - serviceMonitor
       - prometheusRule
+  - path:
+      - sharedGateway
+      - namespaceSelector
+    mappings:
+      - matchLabels
+    names:
+      - matchLabels
+      - matchExpressions
   - path:
       - server
     mappings:
@@ -263,6 +277,30 @@ valueLevels:
     names:
       - issuerRef
 switches:
+  - switch:
+      path:
+        - sharedGateway
+        - create
+    fields:
+      - path:
+          - sharedGateway
+          - certificateRefs
+        default: []
+    message: has no effect unless sharedGateway.create is true; set that, or remove this field
+  - switch:
+      path:
+        - sharedGateway
+        - create
+    fields:
+      - path:
+          - sharedGateway
+          - namespaceSelector
+          - matchLabels
+      - path:
+          - sharedGateway
+          - namespaceSelector
+          - matchExpressions
+    message: has no effect unless sharedGateway.create is true; set that, or remove this field
   - switch:
       path:
         - haproxy
@@ -730,6 +768,11 @@ refusals:
   tcpPortInUse: tcp.%[1]v needs a port that is already in use or above 65535; choose another
   tcpUnwatched: "tcp.%[1]v is in the namespace %[2]v, which is not watched: add it to watchNamespaces"
   settingUnwatched: "extraContext.%[1]v is in the namespace %[2]v, which is not watched: add it to watchNamespaces, or move the object to %[3]v"
+  sharedGatewayOff: sharedGateway.create needs Gateway API, which is off in this configuration; set gatewayAPI.enabled to true (see docs/guides/configure.md#turning-gateway-api-off), or sharedGateway.create to false
+  sharedGatewayUnwatched: "sharedGateway.create puts a Gateway in the namespace %[1]v, which is not watched: add it to watchNamespaces"
+  otherSharedGateway: sharedGateway.create needs extraContext.sharedGateway to be %[1]v; remove your own setting, or set sharedGateway.create to false
+  sharedGatewayWithoutCrds: sharedGateway.create needs the Gateway API CRDs, which the cluster does not have; install them first (see docs/guides/gateway-api.md)
+  listenerSetsWithoutCrd: sharedGateway.listenerSets is true, but the cluster has no ListenerSet CRD; install Gateway API 1.5 or later, or set it to auto
   hostPortWithHostNetwork: haproxy.hostPort.ports.%[1]v is %[2]v, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on %[3]v; turn one of them off, or set extraContext.bind.%[1]v (see docs/guides/bare-metal.md)
   serverPortTwice: server.ports.%[1]v is %[2]v, as is another port of the server; choose another
   serverPortOnNode: server.ports.%[1]v is %[2]v, which HAProxy takes on its nodes, and server.hostNetwork needs it there too; choose another

@@ -20,6 +20,7 @@
 {{- if .Values.ingressClass.compatibility }}
   {{- $_ := set $context "defaultCertificate" (printf "%s/rendergate-default-tls" .Release.Namespace) }}
 {{- end }}
+{{- if .Values.sharedGateway.create }}{{ $_ := set $context "sharedGateway" (include "rendergate.sharedGatewayKey" .) }}{{ end }}
 {{- include "rendergate.overlay" (list $context .Values.extraContext) }}
 {{- with .Values.haproxy.nbthread }}{{ $_ := set $context "nbthread" . }}{{ end }}
 {{- $spec := .Values.config | toJson | fromJson }}

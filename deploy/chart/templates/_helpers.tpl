@@ -96,9 +96,15 @@ every installer may list them. A list is returned even if it is empty, or if the
 {{/* The name of the GatewayClass to create, or empty. */}}
 {{- define "rendergate.gatewayClassName" -}}
 {{- $wanted := toString .Values.gatewayClass.create }}
-{{- if or (eq $wanted "true") (and (eq $wanted "auto") (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass")) }}
+{{- $hasCrd := or .Values.sharedGateway.create (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass") }}
+{{- if or (eq $wanted "true") (and (eq $wanted "auto") $hasCrd) }}
   {{- .Values.gatewayClass.name | default (include "rendergate.fullname" .) }}
 {{- end }}
+{{- end }}
+
+{{/* The value of the setting sharedGateway for the Gateway that the chart creates. */}}
+{{- define "rendergate.sharedGatewayKey" -}}
+{{- .Release.Namespace }}/rendergate
 {{- end }}
 
 {{/* The arguments that set the log level, as list items. */}}

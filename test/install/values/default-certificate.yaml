@@ -1,0 +1,1 @@
+extraContext: { defaultCertificate: edge/fallback }

@@ -1,0 +1,1 @@
+sharedGateway: { create: true }
