@@ -1,6 +1,6 @@
 // What an HTTPRoute needs to replace an Ingress, with a real HAProxy.
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { ALL_ROWS, onRoutes } from '../../scripts/generate/annotations-page.js';
 import { closeAtEnd } from '../support/cleanup.js';
@@ -46,6 +46,7 @@ function echo(): ReturnType<typeof createServer> {
 
 describe('an HTTPRoute', () => {
   let site: LiveSite;
+  let lastCheck: IncomingHttpHeaders | undefined;
   const ask = (name: string, path = '/', headers = {}) =>
     send({ host: `${name}.test`, path, headers }, site.ports.gateway);
   const received = async (...args: Parameters<typeof ask>) => JSON.parse((await ask(...args)).text);
@@ -54,6 +55,9 @@ describe('an HTTPRoute', () => {
     site = await LiveSite.create();
     const [externalPort] = await freePorts(1);
     const outside = echo().listen(externalPort, '127.0.0.8');
+    outside.on('request', ({ url, headers }) => {
+      if (url === '/check') lastCheck = headers;
+    });
     closeAtEnd(() => outside.close().closeAllConnections());
     await once(outside, 'listening');
     const dns = await startDnsServer();
@@ -84,6 +88,11 @@ describe('an HTTPRoute', () => {
         'proxy-redirect-to': 'https://headers.test/',
         'proxy-cookie-path': '/internal /',
       }),
+      route(
+        'redirected',
+        { 'auth-url': `http://127.0.0.8:${externalPort}/check`, 'proxy-headers': 'true', 'header-names': 'hyphens' },
+        { filters: [{ type: 'RequestRedirect', requestRedirect: { hostname: 'moved.test' } }] },
+      ),
       route('out', {}, toOutside('out')),
       route('sneaky', {}, toOutside('sneaky')),
     ];
@@ -127,6 +136,12 @@ describe('an HTTPRoute', () => {
     });
     expect(JSON.parse(text).headers).toMatchObject({ 'x-scheme': 'http', 'x-original-forwarded-for': '192.0.2.1' });
     expect(text).not.toContain('with_underscore');
+  });
+
+  it('changes the headers for the authentication service of a rule that redirects', async () => {
+    expect((await ask('redirected', '/', { 'x-scheme': 'forged', with_underscore: '1' })).status).toBe(302);
+    expect(lastCheck).toMatchObject({ 'x-scheme': 'http' });
+    expect(lastCheck).not.toHaveProperty('with_underscore');
   });
 
   it('reaches an ExternalName, but not one that leads into a namespace without a grant', async () => {

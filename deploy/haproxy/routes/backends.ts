@@ -11,6 +11,7 @@ import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, silenced } from '../common/instance.js';
 import type { Filters } from '../features/filter.js';
 import { withRouteCase } from '../features/fixed-responses/denials.js';
+import { PROXY_HEADERS } from '../features/proxy-headers/feature.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
 import { withHttp1WebSockets } from '../features/upstream/feature.js';
 import { addToPolicy, backendPolicyOf, filterPolicyOf, objectPolicyOf } from '../policy/from-features.js';
@@ -97,7 +98,9 @@ function backendsOf(
     const policy = addToPolicy(responseHeaders ? { responseHeaders } : {}, filterPolicyOf(filters));
     addToPolicy(policy, shared);
     if (!service && !policy.blocked && isGrpcRoute(instance.renderSubject)) policy.isGrpc = true;
-    if (!service || filters.redirect) return { name, policy };
+    // An authentication service gets the request's headers even if no Service does.
+    if (!service || filters.redirect)
+      return { name, policy: addToPolicy(policy, PROXY_HEADERS.backendPolicy(settings)) };
     const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, targetOf(service)));
     const upstream = routeUpstream(instance, service, budget, protocol, identity, settings);
     const forwarding = forwardingOf(instance, name, targetOf(service), settings, filters);
