@@ -14,6 +14,8 @@ export interface CampaignOptions extends Pick<WorldOptions, 'root' | 'telemetry'
   /** The only step of every history. With `each`, a history ends with the step that its seed selects. */
   readonly step?: StepName | 'each';
   readonly keepGoing?: boolean;
+  /** Every installation has a shared Gateway. Otherwise that of every second job has. */
+  readonly sharedGateway?: boolean;
   onHistory(tally: Tally): void;
   onViolation(report: string): void;
 }
@@ -28,8 +30,9 @@ export async function runCampaign(options: CampaignOptions): Promise<Tally> {
   const start = (job: number): number => seed + Math.floor((job * histories) / jobs);
   await Promise.all(
     times(jobs, async (job) => {
-      for (let next = start(job); next < start(job + 1) && !isOver(shared);)
-        next = await runInstallation(shared, next, start(job + 1));
+      const own = { ...shared, hasSharedGateway: options.sharedGateway === true || job % 2 === 1 };
+      for (let next = start(job); next < start(job + 1) && !isOver(own);)
+        next = await runInstallation(own, next, start(job + 1));
     }),
   );
   return shared.tally;
@@ -70,7 +73,7 @@ async function runInstallation(options: CampaignOptions & WorldOptions, first: n
 async function runHistory(world: World, seed: number, { step, tally }: CampaignOptions & WorldOptions): Promise<void> {
   const random = new Random(seed);
   let names = 0;
-  const hostile = new HostileObjects(random, world.keys, world.network);
+  const hostile = new HostileObjects(random, world.keys, world.network, world.hasSharedGateway);
   const context = { world, random, hostile, newName: () => `s${seed}-${++names}` };
   const steps =
     step === undefined || step === 'each' ? times(1 + random.int(2), () => random.weighted(WEIGHTS)) : [step];
@@ -86,10 +89,12 @@ async function runHistory(world: World, seed: number, { step, tally }: CampaignO
   }
 }
 
-function replayHints({ step, listeners, telemetry }: CampaignOptions, first: number, next: number): string[] {
+function replayHints(options: CampaignOptions & WorldOptions, first: number, next: number): string[] {
+  const { step, listeners, telemetry, hasSharedGateway } = options;
   const command = (seed: number): string =>
     `npm run isolation -- --seed ${seed} --histories ${Math.max(1, next - seed)} --jobs 1 --listeners ${listeners}` +
     (step === undefined ? '' : ` --step ${step}`) +
+    (hasSharedGateway ? ' --shared-gateway' : '') +
     (telemetry === true ? ' --telemetry' : '');
   const last = Math.max(first, next - 1);
   return [`Replay: ${command(last)}`, ...(last > first ? [`With the histories before it: ${command(first)}`] : [])];

@@ -9,6 +9,8 @@ export interface Call {
   readonly address: string;
   readonly port: number;
   readonly host: string;
+  /** By default `PATH`. */
+  readonly path?: string | undefined;
   /** The client's address. */
   readonly from: string;
   /** Makes it an HTTPS request. */
@@ -29,8 +31,8 @@ export interface Answer {
 
 /** Like a browser, it repeats a request on a kept connection that is closed without an answer, or redirected to itself. */
 export async function send(call: Call): Promise<Answer> {
-  const { address, port, host, from, secureContext, headers, agent = false } = call;
-  const options = { host: address, port, path: PATH, localAddress: from, headers: { host, ...headers }, agent };
+  const { address, port, host, path = PATH, from, secureContext, headers, agent = false } = call;
+  const options = { host: address, port, path, localAddress: from, headers: { host, ...headers }, agent };
   const tls = { servername: host, rejectUnauthorized: false, secureContext };
   const sent = secureContext === undefined ? request(options) : tlsRequest({ ...options, ...tls });
   let response: IncomingMessage | undefined;
@@ -38,7 +40,7 @@ export async function send(call: Call): Promise<Answer> {
     response = await new Promise<IncomingMessage>((resolve, reject) => {
       sent.on('response', resolve).on('error', reject).end();
     });
-    if (sent.reusedSocket && response.statusCode === 307 && response.headers.location?.endsWith(PATH) === true) {
+    if (sent.reusedSocket && response.statusCode === 307 && response.headers.location?.endsWith(path) === true) {
       response.resume();
       return await send(call);
     }

@@ -8,7 +8,8 @@ import { annotations, mutate } from './hostile-values.js';
 import { damaged, type Keys, unusableCas, unusablePairs } from './keys.js';
 import { HOSTILE_LISTENERS } from './model.js';
 import { type Network, PORTS, ZONES } from './network.js';
-import { annotated, endpointSlice, HOSTILE, PATH, service, SHARED_GATEWAY, times, withHints } from './objects.js';
+import { annotated, endpointSlice, HOSTILE, PATH, service, EDGE_GATEWAY } from './objects.js';
+import { SHARED_GATEWAY, times, withHints } from './objects.js';
 
 const NAMES = ['a', 'b', 'c', 'www', 'shared', 'a.b', `${'n'.repeat(60)}.`.repeat(4) + 'n'.repeat(9)];
 const SERVICES = ['app', 'app', 'app', 'other', 'web'];
@@ -29,6 +30,7 @@ export class HostileObjects {
     private readonly random: Random,
     private readonly keys: Keys,
     private readonly network: Network,
+    private readonly hasSharedGateway = false,
   ) {}
 
   any(): object {
@@ -70,7 +72,7 @@ export class HostileObjects {
       random.chance(15)
         ? { name: random.pick(NAMES) }
         : {
-            ...SHARED_GATEWAY,
+            ...EDGE_GATEWAY,
             ...this.#maybe(70, {
               sectionName: random.pick(['http', 'http', 'shop', 'partners', ...HOSTILE_LISTENERS]),
             }),
@@ -90,7 +92,9 @@ export class HostileObjects {
       ...this.#maybe(15, { timeouts: { request: random.pick(['0s', '1ms', '99999h99999m99999s']) } }),
     }));
     const hostnames = this.#maybe(80, { hostnames: this.#list(3, () => random.pick(HOSTS)) });
-    const route = httpRoute(HOSTILE, random.pick(NAMES), { parentRefs: this.#list(2, parent), ...hostnames, rules });
+    const name = random.pick(NAMES);
+    const parentRefs = [...this.#list(2, parent), ...(this.hasSharedGateway ? [SHARED_GATEWAY] : [])];
+    const route = httpRoute(HOSTILE, name, { parentRefs, ...hostnames, rules });
     return random.chance(20) ? annotated(route, annotations(random, SECRETS)) : route;
   }
 

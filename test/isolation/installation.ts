@@ -9,7 +9,7 @@ import { findHaproxy } from '../cases/checker-shim.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { GATEWAY_PORTS, type Network, PORTS, ZONES } from './network.js';
-import { type Manifest, SHARED_GATEWAY } from './objects.js';
+import { type Manifest, EDGE_GATEWAY } from './objects.js';
 import { Store } from './store.js';
 import { Violation } from './violation.js';
 
@@ -195,9 +195,9 @@ export class Installation {
     return readFileSync(join(this.server.current, file), 'utf8');
   }
 
-  /** The Pod port for each port of the shared Gateway's rendered Service. */
+  /** The Pod port for each port of the edge Gateway's rendered Service. */
   gatewayPorts(): Map<number, number> {
-    return this.allGatewayPorts().get(`${SHARED_GATEWAY.namespace}/${SHARED_GATEWAY.name}`) ?? new Map();
+    return this.allGatewayPorts().get(`${EDGE_GATEWAY.namespace}/${EDGE_GATEWAY.name}`) ?? new Map();
   }
 
   /** The same for every Gateway, by `namespace/name`. */

@@ -3,7 +3,7 @@ import { backendRef, gateway, httpRoute } from '../deploy/gateway-objects.js';
 import { ingress, rule, secret, tlsSecret } from '../support/objects.js';
 import type { Keys } from './keys.js';
 import type { Network } from './network.js';
-import { endpointSlice, HOSTILE, PATH, route, SHARED_GATEWAY, site, times } from './objects.js';
+import { endpointSlice, HOSTILE, PATH, route, EDGE_GATEWAY, site, times } from './objects.js';
 
 const TITLE = `${HOSTILE}/large`;
 const HOST = 'large.evil.test';
@@ -63,7 +63,7 @@ export function largeObjects({ hostile, ca }: Keys, network: Network): Readonly<
         times(8, (index) => ({ path: { value: `${PATH}/${rule}/${index}` } }));
       const section = (index: number): string => (index === 0 ? 'http' : `tenant-${index}`);
       const spec = {
-        parentRefs: times(32, (index) => ({ ...SHARED_GATEWAY, sectionName: section(index) })),
+        parentRefs: times(32, (index) => ({ ...EDGE_GATEWAY, sectionName: section(index) })),
         hostnames: times(16, (index) => `h${index}.${LONG_DOMAIN}`),
         rules: times(16, (index) => ({ matches: matches(index), backendRefs })),
       };

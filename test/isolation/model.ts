@@ -3,8 +3,9 @@ import { backendRef, gateway, gatewayClass, namespaceObject, referenceGrant } fr
 import { ingressClass, secret, tlsSecret } from '../support/objects.js';
 import { type Keys, UPSTREAM_NAME } from './keys.js';
 import { type Pod, PORTS, ZONES } from './network.js';
-import { endpointSlice, HOSTILE, route, SAME_ZONE, service, SHARED_GATEWAY, site, times } from './objects.js';
+import { endpointSlice, HOSTILE, route, SAME_ZONE, service, EDGE_GATEWAY, site, times } from './objects.js';
 import { withHints, withTerminating } from './objects.js';
+import { sharedObjectsOf, sharedSitesOf, type Stage } from './shared-sites.js';
 
 /** Services with Pods. `marker` gets a new Pod with every change, which shows when the change is published. */
 export const SERVICES = ['shop/web', 'shop/next', 'shop/api', 'blog/v1', 'blog/v2', 'marker/web'] as const;
@@ -14,7 +15,7 @@ export type ServiceName = (typeof SERVICES)[number];
 const ZONAL_SERVICES: readonly ServiceName[] = ['shop/next', 'shop/api', 'blog/v1'];
 const HINTS = [[ZONES.own], [ZONES.other], [ZONES.own], [ZONES.other, ZONES.own], []];
 
-/** The shared Gateway has a listener for each of these Secrets of the hostile tenant. */
+/** The edge Gateway has a listener for each of these Secrets of the hostile tenant. */
 export const HOSTILE_LISTENERS = ['evil-0', 'evil-1', 'evil-2'] as const;
 export const CREDENTIALS = { authorization: `Basic ${btoa('staff:password')}` };
 const PASSWORD_FILE = 'staff:$1$abcdefgh$G//4keteveJp0qb8z2DxG/';
@@ -42,6 +43,8 @@ export interface Choices {
   readonly hasPreview: boolean;
   /** Decides the limits and headers of www.shop.test. None of them restricts access. */
   readonly release: number;
+  /** With a shared Gateway: how far one host has moved from an Ingress to a route. */
+  readonly stage: Stage;
 }
 
 export const INITIAL_CHOICES: Choices = {
@@ -53,6 +56,7 @@ export const INITIAL_CHOICES: Choices = {
   gatewayRevision: 0,
   hasPreview: false,
   release: 0,
+  stage: 'Ingress',
 };
 
 export interface State extends Choices {
@@ -65,6 +69,7 @@ export interface State extends Choices {
 export interface Fixtures {
   readonly keys: Keys;
   readonly listeners: number;
+  readonly hasSharedGateway: boolean;
   readonly allowedClient: string;
   /** The Pod that every DNS name leads to. */
   readonly external: Pod;
@@ -72,7 +77,9 @@ export interface Fixtures {
 
 export interface Site {
   readonly host: string;
-  /** A port of the shared Gateway. Without one, an Ingress serves the site. */
+  /** By default `PATH`. */
+  readonly path?: string;
+  /** A port of the edge Gateway. Without one, the site is on the ports of the Ingresses. */
   readonly gatewayPort?: number;
   /** For HTTPS: the indexes in `Keys.site` of the certificates that it may present. */
   readonly certificates?: readonly number[];
@@ -84,7 +91,7 @@ export interface Site {
   readonly mayBeHeld?: boolean;
 }
 
-export function sitesOf(state: State, { external }: Fixtures): Site[] {
+export function sitesOf(state: State, { external, hasSharedGateway }: Fixtures): Site[] {
   const { pods } = state;
   const [web, certificates] = [pods['shop/web'], [state.certificate]];
   const split = (first: readonly Pod[], second: readonly Pod[], weight: number): Pod[] => [
@@ -108,6 +115,7 @@ export function sitesOf(state: State, { external }: Fixtures): Site[] {
     { host: 'blog.test', gatewayPort: 80, pods: split(pods['blog/v1'], pods['blog/v2'], state.weight) },
     { host: 'archive.blog.test', gatewayPort: 80, pods: pods['blog/v1'] },
     ...(state.hasPreview ? [preview, { ...preview, gatewayPort: 80 }] : []),
+    ...(hasSharedGateway ? sharedSitesOf(state) : []),
   ];
 }
 
@@ -129,16 +137,18 @@ export function sitesBetween(before: readonly Site[], after: readonly Site[], { 
 }
 
 /** The sites of busy keep-alive clients. Their Services never change, so only a stale endpoint can explain an answer. */
-export function isKeptAlive({ host, certificates }: Site): boolean {
-  return certificates === undefined && ['www.shop.test', 'canary.shop.test', 'archive.blog.test'].includes(host);
+export function isKeptAlive({ host, path, certificates }: Site): boolean {
+  return (
+    certificates === undefined &&
+    path === undefined &&
+    ['www.shop.test', 'canary.shop.test', 'archive.blog.test'].includes(host)
+  );
 }
 
-export function urlOf({
-  host,
-  certificates,
-  gatewayPort,
-}: Pick<Site, 'host' | 'certificates' | 'gatewayPort'>): string {
-  return `${certificates ? 'https' : 'http'}://${host}${gatewayPort === undefined ? '' : ` (Gateway port ${gatewayPort})`}`;
+export type Target = Pick<Site, 'host' | 'path' | 'certificates' | 'gatewayPort'>;
+
+export function urlOf({ host, path = '', certificates, gatewayPort }: Target): string {
+  return `${certificates ? 'https' : 'http'}://${host}${path}${gatewayPort === undefined ? '' : ` (Gateway port ${gatewayPort})`}`;
 }
 
 /** The marker's EndpointSlice is last. */
@@ -159,6 +169,7 @@ export function objectsOf(state: State, fixtures: Fixtures): object[] {
     ...edge(state, fixtures),
     ...shop(state, fixtures),
     ...blog(state, fixtures),
+    ...(fixtures.hasSharedGateway ? sharedObjectsOf(state, fixtures) : []),
     site('marker/web', 'marker.test', 'web'),
     ...SERVICES.map((name) => (ZONAL_SERVICES.includes(name) ? withHints(sliceOf(name), hintsOf) : sliceOf(name))),
   ];
@@ -197,7 +208,7 @@ function edge({ gatewayRevision }: State, { keys, listeners }: Fixtures): object
   return [
     { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'ca.crt': keys.ca.cert } },
     tlsSecret('edge/tls', keys.upstream),
-    gateway(SHARED_GATEWAY.namespace, SHARED_GATEWAY.name, [...used, ...others], { tls }),
+    gateway(EDGE_GATEWAY.namespace, EDGE_GATEWAY.name, [...used, ...others], { tls }),
   ];
 }
 

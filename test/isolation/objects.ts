@@ -14,10 +14,14 @@ export interface Manifest {
 
 export type Annotations = Readonly<Record<string, string>>;
 
-/** Every probe requests this path. Innocent Ingresses match it exactly, because any Ingress may add paths to a host. */
+/** Every probe but that of a solver requests this path. Innocent Ingresses match it exactly, because any Ingress may add paths to a host. */
 export const PATH = '/app';
 export const HOSTILE = 'evil';
-export const SHARED_GATEWAY = { namespace: 'edge', name: 'shared' } as const;
+/** All tenants attach to it. It has ports of its own. */
+export const EDGE_GATEWAY = { namespace: 'edge', name: 'shared' } as const;
+/** In an installation with the setting `sharedGateway`, it is served on the ports of the Ingresses. */
+export const SHARED_GATEWAY = { namespace: 'edge', name: 'front' } as const;
+export const SHARED_GATEWAY_SETTING = { sharedGateway: `${SHARED_GATEWAY.namespace}/${SHARED_GATEWAY.name}` };
 
 /** The part of a Service's spec that asks for hints. */
 export const SAME_ZONE = { trafficDistribution: 'PreferSameZone' } as const;
@@ -79,11 +83,11 @@ export function site(title: string, host: string, to: string, annotations: Annot
   return ingress(namespace, name, { rules: [rule(host, ['Exact', PATH, to])], ...tls }, annotations);
 }
 
-/** An HTTPRoute on one listener of the shared Gateway. A string stands for a rule that sends everything to that Service. */
+/** An HTTPRoute on one listener of the edge Gateway. A string stands for a rule that sends everything to that Service. */
 export function route(title: string, listener: string, host: string, rules: string | readonly object[]): object {
   const { namespace, name } = metadataOf(title);
   return httpRoute(namespace, name, {
-    parentRefs: [{ ...SHARED_GATEWAY, sectionName: listener }],
+    parentRefs: [{ ...EDGE_GATEWAY, sectionName: listener }],
     hostnames: [host],
     rules: typeof rules === 'string' ? [{ backendRefs: [backendRef(rules)] }] : rules,
   });

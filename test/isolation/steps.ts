@@ -8,6 +8,7 @@ import { unusablePairs } from './keys.js';
 import { largeObjects, manySourceRanges } from './large-objects.js';
 import { type Choices, HOSTILE_LISTENERS, SERVICES } from './model.js';
 import { annotated, type Annotations, HOSTILE, PATH, route, service, site, times } from './objects.js';
+import { MOVED_HOST } from './shared-sites.js';
 import { Violation } from './violation.js';
 import type { Change, World } from './world.js';
 
@@ -189,8 +190,15 @@ async function renew({ world, random }: Context): Promise<void> {
   await world.publish({ choices: { certificate }, needsNoReload: true });
 }
 
-function edit({ world, random }: Context): Promise<void> {
-  return world.publish({ choices: someEdit(world, random) });
+async function edit({ world, random }: Context): Promise<void> {
+  await world.publish({ choices: someEdit(world, random) });
+  if (world.hasSharedGateway) await move(world, random);
+}
+
+/** A host moves from its Ingress to a route and back. It must lose no request, and keep its allow list. */
+async function move(world: World, random: Random): Promise<void> {
+  for (const stage of ['both', random.pick(['route', 'route preferred'] as const), 'both'] as const)
+    await world.publish({ choices: { stage }, focus: [MOVED_HOST] });
 }
 
 /** The first reload starts the interval for which the second one waits. */

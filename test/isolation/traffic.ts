@@ -4,12 +4,10 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { type Answer, send } from './client.js';
 import type { Installation } from './installation.js';
 import { fingerprintOf, type Keys } from './keys.js';
-import { CREDENTIALS, isKeptAlive, type Site, urlOf } from './model.js';
+import { CREDENTIALS, isKeptAlive, type Site, type Target, urlOf } from './model.js';
 import { type Network, PORTS } from './network.js';
-import { SHARED_GATEWAY } from './objects.js';
+import { EDGE_GATEWAY } from './objects.js';
 import { Violation } from './violation.js';
-
-type Target = Pick<Site, 'host' | 'certificates' | 'gatewayPort'>;
 
 /** Connections that two clients keep open. */
 export interface Connections {
@@ -42,19 +40,19 @@ export class Traffic {
     this.#fingerprints = keys.site.map(fingerprintOf);
   }
 
-  /** The shared Gateway's Service must be rendered, and must keep its Pod ports. */
+  /** The edge Gateway's Service must be rendered, and must keep its Pod ports. */
   checkGatewayService(installation: Installation): void {
     const ports = installation.gatewayPorts();
     this.#gatewayPorts ??= ports;
     for (const port of [80, 443, 8443]) {
       if (ports.has(port) && ports.get(port) === this.#gatewayPorts.get(port)) continue;
       const problem = ports.has(port) ? 'has another Pod port for' : 'is not rendered with';
-      throw new Violation('gateway-service', `the Service of Gateway ${SHARED_GATEWAY.name} ${problem} port ${port}`);
+      throw new Violation('gateway-service', `the Service of Gateway ${EDGE_GATEWAY.name} ${problem} port ${port}`);
     }
   }
 
   get(target: Target, client: 'allowed' | 'excluded' = 'allowed', agent?: Agent): Promise<Answer> {
-    const { host, certificates, gatewayPort } = target;
+    const { host, path, certificates, gatewayPort } = target;
     const { proxy, allowedClient, excludedClient } = this.network;
     const ingressPort = certificates ? PORTS.https : PORTS.http;
     this.requests++;
@@ -62,6 +60,7 @@ export class Traffic {
       address: proxy,
       port: gatewayPort === undefined ? ingressPort : (this.#gatewayPorts?.get(gatewayPort) ?? ingressPort),
       host,
+      path,
       secureContext: certificates && this.#contexts[client],
       agent,
       ...(client === 'allowed' ? { from: allowedClient, headers: CREDENTIALS } : { from: excludedClient }),

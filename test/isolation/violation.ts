@@ -2,6 +2,7 @@ export type Property =
   | 'routing'
   | 'access'
   | 'ownership'
+  | 'sharing'
   | 'admission'
   | 'publishing'
   | 'reloads'

@@ -8,7 +8,7 @@ import type { Keys } from './keys.js';
 import * as model from './model.js';
 import type { Choices, Fixtures, ServiceName, Site, State } from './model.js';
 import { Network, type Pod } from './network.js';
-import { endpointSlice, HOSTILE, keyOf, type Manifest, service } from './objects.js';
+import { endpointSlice, HOSTILE, keyOf, type Manifest, service, SHARED_GATEWAY_SETTING } from './objects.js';
 import type { Tally } from './tally.js';
 import { Traffic } from './traffic.js';
 import { Violation } from './violation.js';
@@ -29,10 +29,9 @@ const CHECK_BOUNDS = {
 
 const REVIEWED = /^(Ingress|Service|Gateway|HTTPRoute|ReferenceGrant)$/;
 
-const SETTINGS: Settings = { zoneAwareRouting: true };
-
 export interface WorldOptions extends InstallationOptions {
   readonly listeners: number;
+  readonly hasSharedGateway: boolean;
   readonly keys: Keys;
   readonly tally: Tally;
 }
@@ -64,6 +63,8 @@ export class World {
   readonly keys: Keys;
   readonly installation: Installation;
   readonly traffic: Traffic;
+  readonly hasSharedGateway: boolean;
+  readonly #settings: Settings;
   #state!: State;
   #fixtures!: Fixtures;
   #vault!: Pod;
@@ -78,8 +79,10 @@ export class World {
     private readonly options: WorldOptions,
   ) {
     this.keys = options.keys;
+    this.hasSharedGateway = options.hasSharedGateway;
+    this.#settings = { zoneAwareRouting: true, ...(options.hasSharedGateway && SHARED_GATEWAY_SETTING) };
     this.installation = new Installation(options, network, RELOAD_INTERVAL_SECONDS);
-    this.installation.configure(SETTINGS);
+    this.installation.configure(this.#settings);
     this.traffic = new Traffic(network, options.keys);
     this.#idleClients = new IdleClients(this.traffic);
   }
@@ -97,7 +100,8 @@ export class World {
     const external = await network.startPod('shop/external');
     Object.assign(network.dns, { address: external.address, delayMs: DNS_DELAY_MS });
     this.#vault = await network.startPod(`${HOSTILE}/vault`);
-    this.#fixtures = { keys, listeners: this.options.listeners, allowedClient: network.allowedClient, external };
+    const { listeners, hasSharedGateway } = this.options;
+    this.#fixtures = { keys, listeners, hasSharedGateway, allowedClient: network.allowedClient, external };
     const pods = await this.#startPods(Object.fromEntries(model.SERVICES.map((name) => [name, 1])));
     this.#state = { ...model.INITIAL_CHOICES, pods: pods as State['pods'], terminating: {} };
     installation.store.put(...model.objectsOf(this.#state, this.#fixtures), ...this.#initialHostileObjects());
@@ -186,7 +190,7 @@ export class World {
   /** Changes the operator's settings. The checks that try them do not count against the next change. */
   async configure(settings: Settings, tried: () => Promise<void>): Promise<void> {
     this.trace.push(`  configure ${JSON.stringify(settings)}`);
-    this.installation.configure({ ...SETTINGS, ...settings });
+    this.installation.configure({ ...this.#settings, ...settings });
     await this.operate(async () => {
       await tried();
       this.#counters = await this.installation.settled();

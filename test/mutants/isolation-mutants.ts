@@ -6,7 +6,7 @@ export interface IsolationMutant extends Mutant {
   /** The step of test/isolation that has to catch it, and the properties that it may break first. */
   readonly step: StepName;
   readonly properties: readonly Property[];
-  /** The listeners of the shared Gateway, if the mutant needs more than the minimum. */
+  /** The listeners of the edge Gateway, if the mutant needs more than the minimum. */
   readonly listeners?: number;
   /** The oldest HAProxy release that shows it. */
   readonly haproxy?: string;

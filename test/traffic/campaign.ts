@@ -2,9 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { ImpactReport } from '../../src/render/protocol/traffic.js';
-import { parseRequest } from '../../src/tools/explain/parse-request.js';
 import { ViewTraffic } from '../../src/tools/explain/reported-traffic.js';
-import { explainRequest } from '../../src/tools/explain/request.js';
 import { routeTable } from '../../src/tools/routes/route-table.js';
 import { reportedView } from '../tools/live/reported-view.js';
 import { Engine } from '../../src/tools/offline/engine.js';
@@ -14,10 +12,13 @@ import { Tally } from '../isolation/tally.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { randomAim } from './aims.js';
 import { Changes, type Step } from './changes.js';
+import { explain } from './explained.js';
 import { type Fixtures, openFixtures } from './fixtures.js';
+import { SHARED_GATEWAY } from './objects.js';
 import { covers, hasChanged, isAdopted, mislisting, misprediction, preflightFault, type Sample } from './properties.js';
 import { observe, PROXY_SETTINGS } from './proxy.js';
-import { companionsOf, entryPointOf, randomRequest, type TestRequest, urlOf } from './requests.js';
+import { companionsOf, INGRESS, randomRequest, type TestRequest } from './requests.js';
+import { SeparateKinds } from './sharing.js';
 
 export interface CampaignOptions {
   /** That of the first history. The others count up from it. */
@@ -41,30 +42,40 @@ const REQUESTS = 50;
 const GENERATED = ['ingresses', 'gateways', 'httproutes', 'referencegrants'];
 const NO_LIMIT = { limit: 100_000 };
 
-/** Each history ends at its first violation. */
+/** Each history ends at its first violation. Those with an even seed have a shared Gateway. */
 export async function runCampaign({ seed, histories, onViolation }: CampaignOptions): Promise<Tally> {
   const fixtures = await openFixtures();
-  // HAProxy is started on every render, so a check would add nothing.
-  const checker = new ScriptedChecker(() => PASSED);
-  const config = shippedWith(PROXY_SETTINGS, { admission: { budget: '29s', renderTimeout: '25s' } });
-  const engine = new Engine({ config, cluster: new OfflineCluster(), checker });
+  const separate = engineWith({});
+  const shared = engineWith({ sharedGateway: SHARED_GATEWAY.join('/') });
   const tally = new Tally();
   try {
-    await engine.start();
+    await Promise.all([separate.start(), shared.start()]);
     for (let current = seed; current < seed + histories; current++) {
-      const finding = await new History(engine, tally, fixtures, new Random(current)).run();
+      const [engine, reference] = current % 2 === 0 ? [shared, separate] : [separate];
+      const finding = await new History(engine, reference, tally, fixtures, new Random(current)).run();
       const objects = GENERATED.flatMap((alias) => engine.cluster.objectsOf(alias));
       if (finding !== undefined) {
         tally.add('violations');
         onViolation(violationText({ seed: current, ...finding, objects }));
       }
       await engine.store(objects.map(deleted));
+      await reference?.store(objects.map(deleted));
     }
   } finally {
-    await engine.close();
+    await Promise.all([separate.close(), shared.close()]);
     fixtures.close();
   }
   return tally;
+}
+
+function engineWith(settings: object): Engine {
+  // HAProxy is started on every render, so a check would add nothing.
+  const checker = new ScriptedChecker(() => PASSED);
+  const config = shippedWith(
+    { ...PROXY_SETTINGS, ...settings },
+    { admission: { budget: '29s', renderTimeout: '25s' } },
+  );
+  return new Engine({ config, cluster: new OfflineCluster(), checker });
 }
 
 class History {
@@ -74,29 +85,33 @@ class History {
 
   constructor(
     private readonly engine: Engine,
+    /** If `engine` has a shared Gateway: one without it, which gets the same objects. */
+    private readonly reference: Engine | undefined,
     private readonly tally: Tally,
     fixtures: Fixtures,
     random: Random,
   ) {
-    const changes = new Changes(random, fixtures);
+    const hasSharedGateway = reference !== undefined;
+    const changes = new Changes(random, fixtures, hasSharedGateway);
     this.#initial = [...[...fixtures.permanent, ...fixtures.removable].map(stored), ...changes.initial()];
     this.#steps = Array.from({ length: STEPS }, () => changes.next());
     const changed = this.#steps.map(({ change }) => change);
     this.#requests = Array.from({ length: REQUESTS }, () =>
-      randomRequest(random, randomAim(random, this.#initial, changed)),
+      randomRequest(random, randomAim(random, this.#initial, changed), hasSharedGateway),
     );
   }
 
   async run(): Promise<Finding | undefined> {
     await this.#store(this.#initial);
     let before = await this.#sample();
-    let finding = mispredicted(before);
+    let finding = mispredicted(before) ?? (await this.#misdirected(before));
     for (const [step, { change, isNeutral }] of this.#steps.entries()) {
       if (finding !== undefined) break;
       const previous = this.engine.cluster.get(change)?.text;
       const { reviewed, report } = await this.#apply(change);
       const after = await this.#sample();
-      finding = mispredicted(after) ?? this.#uncovered(before, after, report);
+      finding = mispredicted(after) ?? (await this.#misdirected(after)) ?? this.#uncovered(before, after, report);
+      this.#countMoves(before, after);
       if (isNeutral) this.tally.add('neutral changes');
       if (isNeutral && report.total > 0) finding ??= { property: 'neutral', evidence: { report } };
       if (reviewed !== undefined && !isDeepStrictEqual(reviewed, report))
@@ -124,7 +139,7 @@ class History {
   }
 
   async #store(changes: readonly ObjectChange[]): Promise<void> {
-    await this.engine.store(changes);
+    await Promise.all([this.engine.store(changes), this.reference?.store(changes)]);
     if (this.engine.problem !== undefined) throw new Error(this.engine.problem);
   }
 
@@ -136,13 +151,7 @@ class History {
     const traffic = new ViewTraffic(view);
     const samples: Sample[] = [];
     for (const request of this.#requests) {
-      const header = Object.entries(request.headers).map(([name, value]) => `${name}: ${value}`);
-      const entryPoints = await explainRequest(
-        view,
-        parseRequest({ ...request, url: urlOf(request), header }),
-        traffic,
-      );
-      const explained = entryPoints.find(({ entryPoint }) => entryPoint === entryPointOf(request));
+      const [explained] = await explain(view, traffic, request);
       const [observed = {}, ...companions] = observations.splice(0, 1 + companionsOf(request).length);
       const listed = routes.filter((row) => row.match !== undefined && covers(row, request));
       const sample = { request, observed, companions, explained, listed };
@@ -152,6 +161,28 @@ class History {
       this.tally.add(`status ${observed.status ?? 'none'}`);
     }
     return samples;
+  }
+
+  async #misdirected(samples: readonly Sample[]): Promise<Finding | undefined> {
+    if (this.reference === undefined) return undefined;
+    const kinds = await SeparateKinds.of(this.reference);
+    for (const sample of samples.filter(({ request }) => request.isShared)) {
+      const wrong = await kinds.misdirection(sample);
+      if (wrong !== undefined) return { property: 'sharing', evidence: { wrong, ...sample } };
+      const { object } = sample.explained?.answer ?? {};
+      if (object !== undefined)
+        this.tally.add(`shared ports: answers of ${object.name === 'solver' ? 'a solver ' : 'an '}${object.kind}`);
+    }
+    return undefined;
+  }
+
+  #countMoves(samples: readonly Sample[], later: readonly Sample[]): void {
+    for (const [index, { explained: before }] of samples.entries()) {
+      const after = later[index]?.explained;
+      if (before?.answer === undefined || after?.answer === undefined || before.entryPoint === after.entryPoint)
+        continue;
+      this.tally.add(`shared ports: moves to ${after.entryPoint === INGRESS ? 'an Ingress' : 'a route'}`);
+    }
   }
 
   #uncovered(samples: readonly Sample[], later: readonly Sample[], { impacts }: ImpactReport): Finding | undefined {

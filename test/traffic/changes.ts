@@ -3,7 +3,7 @@ import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { deleted, stored } from '../deploy/gateway-support.js';
 import type { Random } from '../fuzz/random.js';
 import type { Fixtures } from './fixtures.js';
-import { GENERATORS, type Kind, randomAnnotations } from './objects.js';
+import { GENERATORS, type Kind, PREFER_ROUTES, randomAnnotations, randomSolver, successorRoute } from './objects.js';
 
 interface Manifest {
   readonly kind: string;
@@ -17,6 +17,12 @@ export interface Step {
   readonly isNeutral: boolean;
 }
 
+/** An Ingress whose hosts a route names too, and whether it has left them to that route. */
+interface Move {
+  readonly ingress: Manifest;
+  readonly hasLeft: boolean;
+}
+
 const KINDS: Readonly<Record<Kind, number>> = { ingress: 8, route: 7, gateway: 3, grant: 1 };
 
 /** The generated objects of one history, and its random changes. */
@@ -24,10 +30,12 @@ export class Changes {
   readonly #objects = new Map<string, Manifest>();
   readonly #removed = new Set<object>();
   #created = 0;
+  #moving: Move | undefined;
 
   constructor(
     private readonly random: Random,
     private readonly fixtures: Fixtures,
+    private readonly hasSharedGateway: boolean,
   ) {}
 
   /** Objects to start with. */
@@ -35,11 +43,13 @@ export class Changes {
     const kinds = Array.from({ length: 4 + this.random.int(9) }, () => this.random.weighted(KINDS));
     for (const kind of ['gateway', 'gateway', 'route', 'ingress', ...kinds] as const)
       this.#put(GENERATORS[kind](this.random));
+    if (this.hasSharedGateway) this.#prepareMove();
     return [...this.#objects.values()].map(stored);
   }
 
   next(): Step {
     const { random } = this;
+    if (this.#moving !== undefined && random.chance(40)) return { change: this.#move(this.#moving), isNeutral: false };
     const existing = [...this.#objects.values()];
     const type = random.weighted({ put: 4, edit: 6, annotate: 5, delete: 2, reference: 3, label: 1, endpoints: 1 });
     if (type === 'endpoints') return { change: stored(random.pick(this.fixtures.movedSlices)), isNeutral: true };
@@ -55,8 +65,32 @@ export class Changes {
       const metadata = { ...object.metadata, labels: { revision: String(random.int(1000)) } };
       return { change: this.#put({ ...object, metadata }), isNeutral: true };
     }
+    return { change: this.#delete(object), isNeutral: false };
+  }
+
+  /** Adds solvers, and a route that stands by for the hosts of an Ingress. */
+  #prepareMove(): void {
+    const { random } = this;
+    const ingress = random.pick([...this.#objects.values()].filter(({ kind }) => kind === 'Ingress'));
+    const rules = ingress.spec['rules'] as readonly { readonly host?: string }[];
+    this.#put(successorRoute(random, [...new Set(rules.flatMap(({ host }) => host ?? []))]));
+    this.#put(randomSolver(random));
+    this.#put(randomSolver(random));
+    this.#moving = { ingress, hasLeft: false };
+  }
+
+  /** The Ingress leaves its hosts to the route, by its deletion or by an annotation, or takes them back. */
+  #move({ ingress, hasLeft }: Move): ObjectChange {
+    this.#moving = { ingress, hasLeft: !hasLeft };
+    if (hasLeft) return this.#put(ingress);
+    if (this.random.chance(50)) return this.#delete(ingress);
+    const annotations = { ...ingress.metadata.annotations, [PREFER_ROUTES]: 'true' };
+    return this.#put({ ...ingress, metadata: { ...ingress.metadata, annotations } });
+  }
+
+  #delete(object: Manifest): ObjectChange {
     this.#objects.delete(refKey(stored(object)));
-    return { change: deleted(object), isNeutral: false };
+    return deleted(object);
   }
 
   #put(generated: object): ObjectChange {

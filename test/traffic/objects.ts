@@ -1,7 +1,7 @@
 // Random Ingresses, Gateways and HTTPRoutes. They draw on few names, so that they often clash.
 import { compatibleClass } from '../deploy/foreign-objects.js';
 import { backendRef, gateway, httpRoute, referenceGrant } from '../deploy/gateway-objects.js';
-import { ingress, to } from '../support/objects.js';
+import { ingress, rule, to } from '../support/objects.js';
 import { stringPrefixClass } from '../deploy/routing-cluster.js';
 import type { Random } from '../fuzz/random.js';
 
@@ -13,6 +13,8 @@ const GATEWAYS = [
   ['shop', 'edge'],
   ['blog', 'side'],
 ] as const;
+/** In a history with the setting `sharedGateway`, it is served on the ports of the Ingresses. */
+export const SHARED_GATEWAY = GATEWAYS[0];
 export const PORTS = { 80: 'http', 8080: 'http', 443: 'https', 8443: 'https' } as const;
 export const NAMES = ['a.shop.test', 'b.shop.test', 'shop.test', 'x.a.shop.test', 'www.shop.test'];
 export const PATHS = ['/', '/', '/a', '/a/', '/a/b', '/ab', '/A', '/b', '/a/b/c', '/a.b', '/a%20b'];
@@ -22,7 +24,8 @@ export const HEADERS = ['x-a', 'X-B'];
 export const PARAMETERS = ['q', 'r'];
 export const VALUES = ['1', '2', '12'];
 export const ORIGIN = 'https://app.test';
-const CHALLENGE = '/.well-known/acme-challenge/token';
+export const PREFER_ROUTES = 'rendergate.dev/prefer-routes';
+export const CHALLENGE = '/.well-known/acme-challenge/token';
 
 const HOSTS = [...NAMES, 'a.shop.test', '*.shop.test', '*.shop.test', '*.a.shop.test', '*.test'];
 const PATH_TYPES = ['Prefix', 'Prefix', 'Exact', 'ImplementationSpecific'];
@@ -205,6 +208,24 @@ function randomRule(random: Random, isApi: boolean): object {
   const variant = random.weighted({ plain: 36, redirect: 4, rewrite: 4, retry: 2, extension: 1 });
   const { filters = [], ...rest } = variants[variant] ?? {};
   return { matches, backendRefs, filters: [...filters, ...ruleCors], ...rest };
+}
+
+/** An ACME solver of either kind, as cert-manager writes it. */
+export function randomSolver(random: Random): object {
+  const [namespace, name] = SHARED_GATEWAY;
+  const host = random.pick(NAMES);
+  if (random.chance(50)) return ingress(namespace, 'solver', { rules: [rule(host, ['Exact', CHALLENGE, 'pay'])] });
+  const rules = [{ matches: [{ path: { type: 'Exact', value: CHALLENGE } }], backendRefs: [backendRef('api')] }];
+  return httpRoute(namespace, 'solver', { parentRefs: [{ namespace, name }], hostnames: [host], rules });
+}
+
+/** A route on the shared Gateway that takes every path of these hosts. */
+export function successorRoute(random: Random, hostnames: readonly string[]): object {
+  const [namespace, name] = SHARED_GATEWAY;
+  const rules = [
+    { matches: [{ path: { type: 'PathPrefix', value: '/' } }], backendRefs: [backendRef(serviceName(random))] },
+  ];
+  return httpRoute(random.pick(NAMESPACES), 'successor', { parentRefs: [{ namespace, name }], hostnames, rules });
 }
 
 function randomGrant(random: Random): object {

@@ -5,7 +5,7 @@ import { isProblem } from '../../src/render/protocol/route-report.js';
 import type { RouteRow } from '../../src/tools/routes/route-row.js';
 import { hasValue } from '../deploy/reference-matcher.js';
 import type { Observation } from './proxy.js';
-import { entryPointOf, type TestRequest } from './requests.js';
+import { entryPointsOf, INGRESS, type TestRequest } from './requests.js';
 
 /** One request in one state of the cluster. */
 export interface Sample {
@@ -23,7 +23,7 @@ export interface Sample {
 export function misprediction({ request, observed, explained }: Sample): string | undefined {
   if (explained === undefined) {
     // Without Ingresses, nothing declares their entry point, but its port stays open.
-    const answered = request.gateway === undefined ? observed.backend : observed.status;
+    const answered = entryPointsOf(request).includes(INGRESS) ? observed.backend : observed.status;
     return answered === undefined ? undefined : 'entry point';
   }
   const { answer, outcomes, unevaluated, certificate } = explained;
@@ -116,12 +116,13 @@ export function covers({ entryPoint, match }: Pick<Impact, 'entryPoint' | 'match
     prefix: () => path === '/' || `${request.path}/`.startsWith(`${decodeURIComponent(path)}/`),
     'string-prefix': () => request.path.startsWith(decodeURIComponent(path)),
     regex: () =>
-      request.gateway
+      entryPoint !== INGRESS
         ? hasValue({ type: 'RegularExpression', value: path }, request.path)
         : new RegExp(`^(?:${path})`, 'i').test(request.path),
   }[pathType];
   return (
-    entryPoint === entryPointOf(request) &&
+    entryPoint !== undefined &&
+    entryPointsOf(request).includes(entryPoint) &&
     (host.startsWith('*') ? request.host.endsWith(host.slice(1)) : host === request.host) &&
     isInPath() &&
     method === request.method &&

@@ -46,8 +46,8 @@ export async function observe(
   try {
     const observations: Observation[] = [];
     for (const request of requests) {
-      const { gateway, port } = request;
-      const local = ports.get(gateway === undefined ? String(port) : HELPERS.identifier(...gateway, port));
+      const { gateway, port, isShared } = request;
+      const local = ports.get(gateway === undefined || isShared ? String(port) : HELPERS.identifier(...gateway, port));
       observations.push(local === undefined ? {} : await send(request, local));
     }
     return observations;

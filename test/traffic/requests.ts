@@ -1,11 +1,24 @@
 import type { Random } from '../fuzz/random.js';
 import type { Aim } from './aims.js';
-import { HEADERS, METHODS, NAMES, ORIGIN, PARAMETERS, PATHS, PORTS, SOURCES, VALUES } from './objects.js';
+import {
+  HEADERS,
+  METHODS,
+  NAMES,
+  ORIGIN,
+  PARAMETERS,
+  PATHS,
+  PORTS,
+  SHARED_GATEWAY,
+  SOURCES,
+  VALUES,
+} from './objects.js';
 
 export interface TestRequest {
   /** Undefined for the entry point of the Ingresses. */
   readonly gateway: readonly [namespace: string, name: string] | undefined;
   readonly port: keyof typeof PORTS;
+  /** It goes to a port that the Ingresses and the shared Gateway share, whichever of them it aims at. */
+  readonly isShared: boolean;
   /** The host and path that the request means. */
   readonly host: string;
   readonly path: string;
@@ -17,6 +30,8 @@ export interface TestRequest {
   readonly query: readonly string[];
   readonly source: string;
 }
+
+export const INGRESS = 'Ingress';
 
 const REQUESTED_METHOD = 'access-control-request-method';
 const HOSTS = [
@@ -42,7 +57,7 @@ const SPELLINGS: readonly ((path: string) => string)[] = [
 ];
 const MALFORMED = ['/..', '/.', '/./a;b', '/%2e/a', '/%2e%2e/b', '/%zz', '/%'];
 
-export function randomRequest(random: Random, aim: Aim): TestRequest {
+export function randomRequest(random: Random, aim: Aim, hasSharedGateway: boolean): TestRequest {
   const { gateway } = aim;
   const near = <T>(aimed: T | undefined, others: readonly T[]): T =>
     aimed !== undefined && random.chance(88) ? aimed : random.pick(others);
@@ -61,6 +76,8 @@ export function randomRequest(random: Random, aim: Aim): TestRequest {
   return {
     gateway,
     port,
+    isShared:
+      hasSharedGateway && [80, 443].includes(port) && (gateway ?? SHARED_GATEWAY).join() === SHARED_GATEWAY.join(),
     host,
     path: decodeURIComponent(path),
     authority: `${random.chance(10) ? random.pick([host.toUpperCase(), `${host}.`]) : host}:${port}`,
@@ -78,8 +95,10 @@ export function companionsOf(request: TestRequest): TestRequest[] {
   return method === undefined ? [] : ['OPTIONS', method].map((one) => ({ ...request, method: one, headers }));
 }
 
-export function entryPointOf({ gateway, port }: TestRequest): string {
-  return gateway === undefined ? 'Ingress' : `Gateway ${gateway.join('/')} port ${port}`;
+/** The entry points that may serve the request, that of the Ingresses first. */
+export function entryPointsOf({ gateway, port, isShared }: TestRequest): string[] {
+  const gateways = isShared ? [undefined, SHARED_GATEWAY] : [gateway];
+  return gateways.map((one) => (one === undefined ? INGRESS : `Gateway ${one.join('/')} port ${port}`));
 }
 
 export function urlOf({ port, authority, target }: TestRequest): string {

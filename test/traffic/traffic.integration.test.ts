@@ -8,6 +8,7 @@ it('explains the answers of HAProxy, and reports an impact for each answer that 
   const cases = [
     'changed answers',
     'neutral changes',
+    ...['an Ingress', 'a route'].map((kind) => `shared ports: moves to ${kind}`),
     ...[204, 403].map((code) => `preflights for a method with status ${code}`),
     ...[200, 400, 403, 404, 500, 503].map((code) => `status ${code}`),
   ];

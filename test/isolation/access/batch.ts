@@ -11,13 +11,13 @@ import { compatibleClassNamed, ingressClass } from '../../support/objects.js';
 import { send } from '../client.js';
 import { Installation, type InstallationOptions } from '../installation.js';
 import { Network, PORTS } from '../network.js';
-import { endpointSlice, keyOf, service, site } from '../objects.js';
+import { endpointSlice, keyOf, service, SHARED_GATEWAY_SETTING, site } from '../objects.js';
 import type { Tally } from '../tally.js';
 import type { Coverage } from './coverage.js';
 import { makeSiteCertificates, type SiteCertificates } from './certificates.js';
 import type { AccessKeys, Identity } from './keys.js';
 import { OUTER_PROXIES } from './proxy-chains.js';
-import { COMPATIBLE_CLASS, gatewayOf, grantsOf } from './manifests.js';
+import { COMPATIBLE_CLASS, gatewayOf, grantsOf, sharedGatewayObjects } from './manifests.js';
 import { Pods } from './pods.js';
 import type { Settings } from './settings.js';
 import { GRACE_MS, Timeline } from './timeline.js';
@@ -116,8 +116,9 @@ export class Batch {
 
   async #start(): Promise<void> {
     const { installation, network } = this;
-    const { hasOwnership, hasGlobalAuth, hasTrustedProxy, hasHttp3, hasZones, hasOffloadedPort, ownsLimits, others } =
-      this.#trials[0]?.state.settings as Settings;
+    const settings = this.#trials[0]?.state.settings as Settings;
+    const { hasOwnership, hasGlobalAuth, hasTrustedProxy, hasHttp3, hasZones, hasOffloadedPort } = settings;
+    const { ownsLimits, hasSharedGateway, others } = settings;
     const grants = Object.fromEntries(this.#trials.flatMap(({ state }) => grantsOf(state)));
     const origin = `http://127.0.0.1:${(this.provider.address() as AddressInfo).port}`;
     const providers = Object.entries(PROVIDERS).map(
@@ -132,12 +133,14 @@ export class Batch {
       ...(hasZones && { zoneAwareRouting: true }),
       ...(hasOffloadedPort && { bind: { offloaded: [`${network.proxy}:8480`] } }),
       ...(ownsLimits && { sharedLimits: { port: 8446, timeoutMs: 500 } }),
+      ...(hasSharedGateway && SHARED_GATEWAY_SETTING),
       jwtProviders: Object.fromEntries(providers),
       configBackend: true,
       global: { maxconn: 500 + 50 * this.#trials.length },
     });
     installation.store.put(ingressClass, compatibleClassNamed(COMPATIBLE_CLASS), gatewayClass, service('marker/web'));
     if (ownsLimits) installation.store.put(...ownerObjects([network.proxy], await rotated(undefined)));
+    if (hasSharedGateway) installation.store.put(...sharedGatewayObjects(this.options.keys));
     await this.#write(true);
     await installation.start();
     // The start does not wait for a provider.

@@ -8,7 +8,7 @@ import { Coverage } from './coverage.js';
 import { BLOCK } from './history.js';
 import { makeAccessKeys } from './keys.js';
 import { variantOf } from './settings.js';
-import { JUDGED_OVER_HTTP3 } from './trial.js';
+import { JUDGED_ON_SHARED_GATEWAY, JUDGED_OVER_HTTP3 } from './trial.js';
 
 /** In a campaign of this length, every pair of features has to serve requests on one host. */
 const LONG_CAMPAIGN = 2_000;
@@ -36,6 +36,7 @@ export async function runAccessCampaign(options: AccessOptions): Promise<Tally> 
   console.log(String(coverage));
   const gaps = [...coverage.unserved(), ...(histories - seeds.length >= LONG_CAMPAIGN ? coverage.rareGaps() : [])];
   if (canTestHttp3() && tally.count(JUDGED_OVER_HTTP3) === 0) gaps.push('HTTP/3');
+  if (tally.count(JUDGED_ON_SHARED_GATEWAY) === 0) gaps.push('the shared Gateway');
   if (gaps.length > 0) {
     tally.add('violations');
     options.onViolation(`VIOLATION of coverage: no route served a request with ${gaps.join(', ')}`);

@@ -29,10 +29,11 @@ export function secretsOf({ seed }: State, tenant: TenantIndex): ('expiring' | '
   return seed % 3 === 1 ? ['expiring'] : ['expiring', 'lasting'];
 }
 
-/** The certificate of the owners' host after the expiry. Undefined if no Ingress is sure to terminate its TLS. */
+/** The certificate of the owners' host after the expiry. Undefined if nothing is sure to terminate its TLS. */
 export function finalCertificateOf(state: State): 'expiring' | 'lasting' | 'outsider' | undefined {
   const ingresses = state.routes.filter((route) => isIngress(route) && route.tenant !== OUTSIDER);
-  const isSure = ingresses.some(({ tenant }) => tenant === 0) && !ingresses.some((one) => has(one, 'ssl-passthrough'));
+  const isNamed = state.settings.hasSharedGateway || ingresses.some(({ tenant }) => tenant === 0);
+  const isSure = isNamed && !ingresses.some((one) => has(one, 'ssl-passthrough'));
   return isSure ? secretsOf(state, 0).at(-1) : undefined;
 }
 

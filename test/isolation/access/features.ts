@@ -95,6 +95,7 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
     const usable = values.filter((_, at) => at % 2 === 0 || !has(route, 'configuration-snippet'));
     return random.pick(has(route, 'proxy-ssl-secret') ? usable.filter((one) => values.indexOf(one) < 2) : usable);
   },
+  'prefer-routes': () => 'true',
   'proxy-ssl-secret': () => 'upstream',
   'proxy-ssl-name': () => UPSTREAM_NAME,
   'enable-global-auth': () => 'false',

@@ -13,6 +13,8 @@ import {
 } from './features.js';
 import { BLOCK, historyOf } from './history.js';
 import { manifestsOf } from './manifests.js';
+import { kindAt } from './sharing.js';
+import { aliasOf, hostOf } from './state.js';
 import { makeSigningKeys } from './tokens.js';
 
 const pair = { cert: 'certificate', key: 'key' };
@@ -72,12 +74,25 @@ describe('the generator of the access scenario', () => {
     expect(rows.map(({ name }) => name).filter((name) => !used.has(name))).toEqual([]);
   });
 
-  it.each(['hasOwnership', 'hasGlobalAuth', 'hasTrustedProxy', 'hasZones'])(
+  it.each(['hasOwnership', 'hasGlobalAuth', 'hasTrustedProxy', 'hasZones', 'hasSharedGateway'])(
     'has %s in half of the default seeds',
     (setting) => {
       expect(states.filter(({ settings }) => settings[setting])).toHaveLength(BLOCK / 2);
     },
   );
+
+  it.each([
+    ['host', hostOf],
+    ['alias', aliasOf],
+  ])('moves the %s to the shared Gateway and back with the default seeds', (_, nameOf) => {
+    const courses = times(BLOCK, (at) =>
+      historyOf(at + 1, 2)
+        .map(({ state }) => kindAt(state, nameOf(state)))
+        .join(),
+    );
+    for (const move of ['Ingress,Gateway', 'Gateway,Ingress'])
+      expect(courses).toContainEqual(expect.stringContaining(move));
+  });
 
   it('makes the same history from the same seed', () => {
     expect(historyOf(7, 2)).toEqual(historyOf(7, 2));

@@ -3,7 +3,20 @@ import { Random } from '../../fuzz/random.js';
 import { times } from '../objects.js';
 import { canAdd, FEATURES, FILTER_TYPES, RANGES, ROUTES, ROWS, RULES, withNeeds } from './features.js';
 import { settingsOf } from './settings.js';
-import { type Bit, FLAWS, has, isIngress, isStream, LISTENERS, other, OUTSIDER, SNIPPET_RULES } from './state.js';
+import { kindAt } from './sharing.js';
+import {
+  type Bit,
+  FLAWS,
+  has,
+  hostOf,
+  isIngress,
+  isShared,
+  isStream,
+  LISTENERS,
+  other,
+  OUTSIDER,
+  SNIPPET_RULES,
+} from './state.js';
 import type { Path, Route, State, Tenant, TenantIndex } from './state.js';
 
 const ORDER = 7;
@@ -68,14 +81,21 @@ export function historyOf(seed: number, rounds: number): Step[] {
   return [...steps, author.switchCas()];
 }
 
-/** Each change edits one manifest file, or adds objects, so the server sees no state between two of the history. */
+function without(route: Route, feature: string): Route {
+  return { ...route, features: route.features.filter((name) => name !== feature) };
+}
+
+/** Each change edits one manifest file of a tenant, or adds objects, so the server sees no state between two of the history. */
 class Author {
   readonly #random: Random;
+  /** Apart from `#random`, so that a history without a move does not depend on the shared Gateway. */
+  readonly #moves: Random;
   #state: State;
   #names = 0;
 
   constructor(seed: number) {
     this.#random = new Random(seed);
+    this.#moves = new Random(Math.imul(seed, 7_919));
     const tenant = (): Tenant => ({ caSecret: 0, ca: this.#bit(), user: 0, signingKey: 0 });
     const tenants = [tenant(), tenant(), tenant()] as const;
     this.#state = { seed, settings: settingsOf(seed), tenants, routes: [], ports: [], gatewayCa: 0 };
@@ -102,6 +122,8 @@ class Author {
   change(): Step {
     const { routes, gatewayCa } = this.#state;
     const random = this.#random;
+    const moved = this.#moveHost();
+    if (moved !== undefined) return moved;
     const route = random.pick(routes);
     const edit = (what: string, edited: Route): Step => this.#store(`${route.name} ${what}`, [edited]);
     const changes = {
@@ -141,11 +163,8 @@ class Author {
   /** All histories do this together, so that the proxy loses its last passthrough host. */
   endPassthrough(): Step | undefined {
     const routes = this.#state.routes.filter((route) => has(route, 'ssl-passthrough'));
-    const without = (route: Route): Route => ({
-      ...route,
-      features: route.features.filter((name) => name !== 'ssl-passthrough'),
-    });
-    return routes.length === 0 ? undefined : this.#store('passthrough ends', routes.map(without));
+    const terminating = routes.map((route) => without(route, 'ssl-passthrough'));
+    return routes.length === 0 ? undefined : this.#store('passthrough ends', terminating);
   }
 
   /** All histories do only this, because the reload for any other change would end the old connections anyway. */
@@ -268,6 +287,34 @@ class Author {
       (one) => one.tenant === index && has(one, 'auth-secret', 'auth-tls-secret', 'jwt-secret'),
     );
     return this.#step(`tenant ${'abc'[index]} ${what}`, affected);
+  }
+
+  /** Sometimes gives the host to the routes on the shared Gateway, and then often back to an Ingress. */
+  #moveHost(): Step | undefined {
+    const state = this.#state;
+    const owned = state.routes.filter(({ tenant }) => tenant !== OUTSIDER);
+    const shared = owned.filter((route) => isShared(state, route));
+    const isAtGateway = kindAt(state, hostOf(state)) === 'Gateway';
+    if (shared.length === 0 || !this.#moves.chance(isAtGateway ? 50 : 15)) return undefined;
+    const ingresses = owned.filter(isIngress);
+    const step = isAtGateway ? this.#takeHost(ingresses) : this.#leaveHost(ingresses);
+    return { ...step, touched: [...step.touched, ...shared.map(({ name }) => name)] };
+  }
+
+  #leaveHost(ingresses: readonly Route[]): Step {
+    if (this.#moves.chance(50)) return this.#delete('the Ingresses are deleted', ingresses);
+    return this.#store(
+      'the Ingresses prefer routes',
+      ingresses.map((route) => this.#with(route, 'prefer-routes')),
+    );
+  }
+
+  #takeHost(ingresses: readonly Route[]): Step {
+    if (ingresses.length === 0) return this.#create({ kind: 'Ingress' }, 1 + this.#random.int(3));
+    return this.#store(
+      'the Ingresses stop preferring routes',
+      ingresses.map((route) => without(route, 'prefer-routes')),
+    );
   }
 
   /** Passthrough needs the oldest Ingress, and no access rule in its siblings. */

@@ -4,17 +4,39 @@ import { jwksOf } from '../../deploy/jwt/tokens.js';
 import { Random } from '../../fuzz/random.js';
 import { ingress, secret, tlsSecret } from '../../support/objects.js';
 import { PORTS, ZONES } from '../network.js';
-import { annotated, type Annotations, endpointSlice, SAME_ZONE, service, withHints } from '../objects.js';
+import {
+  annotated,
+  type Annotations,
+  endpointSlice,
+  SAME_ZONE,
+  service,
+  SHARED_GATEWAY,
+  withHints,
+} from '../objects.js';
 import { secretsOf, type SiteCertificates } from './certificates.js';
 import { ANNOTATION_VALUES, type Context, FILTER_SETTINGS, ROWS } from './features.js';
 import type { AccessKeys } from './keys.js';
 import { aliasOf, declaredHostOf, has, hostOf, isIngress, isStream, LISTENERS, namespaceOf } from './state.js';
-import { needsOptOut, other, OUTSIDER, ownersOf, pathsOf, rolesOf, USERS, usesRegex, wildcardOf } from './state.js';
+import {
+  isShared,
+  namesOf,
+  needsOptOut,
+  other,
+  OUTSIDER,
+  ownersOf,
+  pathsOf,
+  rolesOf,
+  USERS,
+  usesRegex,
+  wildcardOf,
+} from './state.js';
 import type { Role, Route, State, TenantIndex } from './state.js';
 import { signerOfTenant } from './tokens.js';
 
 export const COMPATIBLE_CLASS = 'nginx';
 const GATEWAY = 'edge';
+const SHARED_SET = 'shared';
+const FROM_ALL = { namespaces: { from: 'All' } };
 /** Of the password `password`. */
 const HASH = '$1$abcdefgh$G//4keteveJp0qb8z2DxG/';
 
@@ -45,6 +67,7 @@ export function manifestsOf(state: State, fixtures: Fixtures): object[] {
   return [
     ...([0, 1, OUTSIDER] as const).flatMap((tenant) => tenantObjects(state, tenant, fixtures)),
     gatewayObject(state),
+    ...(state.settings.hasSharedGateway ? [sharedListenerSet(state)] : []),
     ...state.routes.flatMap((route) => [
       ...serviceObjects(state, route, fixtures),
       ...routeObjects(state, route, fixtures),
@@ -86,17 +109,58 @@ function gatewayObject(state: State): object {
     const tls = ['HTTPS', 'TLS'].includes(protocol) && {
       tls: { mode: 'Terminate', certificateRefs: secretsOf(state, 0).map((name) => ({ name })) },
     };
-    return { name: `port-${port}`, port, protocol, ...tls, allowedRoutes: { namespaces: { from: 'All' } } };
+    return { name: `port-${port}`, port, protocol, ...tls, allowedRoutes: FROM_ALL };
   });
   const validation = { caCertificateRefs: [{ group: '', kind: 'Secret', name: `gateway-ca-${state.gatewayCa}` }] };
   const frontend = { default: {}, perPort: [{ port: LISTENERS.mutualTls, tls: { validation } }] };
   const edge = gateway(namespaceOf(state, 0), GATEWAY, listeners, {
-    allowedListeners: { namespaces: { from: 'All' } },
+    allowedListeners: FROM_ALL,
     ...(state.ports.includes(LISTENERS.mutualTls) && { tls: { frontend } }),
   });
   // A TCPRoute takes every host of its listener.
   const delegation = { 'rendergate.dev/delegate-hosts': `*=${namespaceOf(state, 1)}` };
   return state.settings.hasOwnership ? annotated(edge, delegation) : edge;
+}
+
+/** The operator's Gateway on the ports of the Ingresses, which all histories of a batch share. */
+export function sharedGatewayObjects({ pod }: AccessKeys): object[] {
+  const { namespace, name } = SHARED_GATEWAY;
+  const listeners = [
+    { name: 'http', port: LISTENERS.http, protocol: 'HTTP', allowedRoutes: FROM_ALL },
+    {
+      name: 'https',
+      port: LISTENERS.https,
+      protocol: 'HTTPS',
+      allowedRoutes: FROM_ALL,
+      tls: { certificateRefs: [{ name }] },
+    },
+  ];
+  return [
+    namespaceObject(namespace),
+    tlsSecret(`${namespace}/${name}`, pod),
+    gateway(namespace, name, listeners, { allowedListeners: FROM_ALL }),
+  ];
+}
+
+/** Gives the shared Gateway the certificates of the first tenant. */
+function sharedListenerSet(state: State): object {
+  const tls = { certificateRefs: secretsOf(state, 0).map((name) => ({ name })) };
+  const listeners = Object.entries({ host: hostOf(state), alias: aliasOf(state) }).map(([name, hostname]) => ({
+    ...{ name, hostname, port: LISTENERS.https, protocol: 'HTTPS' },
+    ...{ tls, allowedRoutes: FROM_ALL },
+  }));
+  return {
+    apiVersion: `${GATEWAY_GROUP}/v1`,
+    kind: 'ListenerSet',
+    metadata: { namespace: namespaceOf(state, 0), name: SHARED_SET, generation: 1 },
+    spec: { parentRef: SHARED_GATEWAY, listeners },
+  };
+}
+
+function sharedParentsOf(state: State, route: Route): object[] {
+  if (!isShared(state, route)) return [];
+  const set = { kind: 'ListenerSet', namespace: namespaceOf(state, 0), name: SHARED_SET };
+  return route.tenant === OUTSIDER ? [SHARED_GATEWAY] : [SHARED_GATEWAY, set];
 }
 
 /** No controller's policy can name an Ingress, but Istio's can name its Service. */
@@ -135,6 +199,7 @@ export function routeObjects(state: State, route: Route, fixtures: Fixtures): ob
   const main = ingressObject(state, route, 'app', annotations);
   if (!has(route, 'canary')) return [main];
   const features = [...route.features.filter(isCanary), ...(usesRegex(route) ? ['use-regex'] : [])];
+  if (has(route, 'prefer-routes')) features.push('prefer-routes');
   return [main, ingressObject(state, route, 'canary', annotationsOf(state, route, fixtures, features))];
 }
 
@@ -199,9 +264,10 @@ function gatewayRoute(state: State, route: Route, annotations: Annotations): obj
   const object = (kind: string, spec: object): object => ({ apiVersion: `${GATEWAY_GROUP}/v1`, kind, metadata, spec });
   const parentRef = { namespace: namespaceOf(state, 0), name: GATEWAY };
   const hostname = declaredHostOf(state, route);
-  const hostnames = kind === 'TCPRoute' ? {} : { hostnames: [hostname] };
+  const hostnames = kind === 'TCPRoute' ? {} : { hostnames: namesOf(state, route) };
+  const shared = sharedParentsOf(state, route);
   const attachedTo = (parent: object): object =>
-    annotated(object(kind, { parentRefs: [parent], ...hostnames, rules: rulesOf(route) }), annotations);
+    annotated(object(kind, { parentRefs: [parent, ...shared], ...hostnames, rules: rulesOf(route) }), annotations);
   if (port !== LISTENERS.https && route.hasListener !== true)
     return [attachedTo({ ...parentRef, ...(port && { sectionName: `port-${port}` }) })];
   const protocol = isStream(route) ? { protocol: 'TLS', tls: { mode: 'Passthrough' } } : { protocol: 'HTTP' };

@@ -3,6 +3,7 @@ import type { Random } from '../../fuzz/random.js';
 import type { Header, Message } from './connection.js';
 import { FORGED } from './headers.js';
 import { type Client, type Peer, PREFLIGHT, verifiersOf } from './rules.js';
+import { kindAt } from './sharing.js';
 import {
   aliasOf,
   detour,
@@ -11,7 +12,9 @@ import {
   hasSnippetRule,
   hostOf,
   isIngress,
+  isShared,
   LISTENERS,
+  namesOf,
   needsJwt,
   needsToken,
   other,
@@ -123,6 +126,15 @@ export class Requests {
       const host = hostOf(this.state);
       requests.push({ ...this.#request(route, client, `${ownPath(route)}/x`), host, servername: host });
     }
+    // A route that stands by must not get the requests of the Ingresses' host, whichever name the handshake has.
+    if (isShared(this.state, route)) {
+      const request = this.#request(
+        route,
+        { ...client, entry, certificate: undefined, isProxied: false },
+        `${ownPath(route)}/x`,
+      );
+      requests.push({ ...request, host: servedHostOf(this.state, route) });
+    }
     if (hasSnippetRule(route, 'rewrite')) {
       for (const path of [SECRET_PATH, random.pick(PATHS), random.pick(PATHS)])
         requests.push(this.#request(route, client, detour(route) + this.#spell(path)));
@@ -195,6 +207,7 @@ export class Requests {
   #entryOf(route: Route): Peer['entry'] {
     const { state, random } = this;
     const isPlain = random.chance(60);
+    if (this.#sharedHostOf(route) !== undefined && random.chance(50)) return isPlain ? 'http' : 'https';
     if (route.hasListener === true) return LISTENERS.http;
     if (!isIngress(route)) {
       const ports = state.ports.filter((port) => port === LISTENERS.https || port === LISTENERS.mutualTls);
@@ -203,6 +216,13 @@ export class Requests {
     const needsTls =
       route.isCompatible || has(route, 'auth-tls-secret', 'ssl-redirect', 'force-ssl-redirect', 'ssl-passthrough');
     return isPlain && !needsTls ? 'http' : 'https';
+  }
+
+  /** The host at which the shared Gateway serves the route, if no Ingress takes all of its names. */
+  #sharedHostOf(route: Route): string | undefined {
+    const { state } = this;
+    const hosts = isShared(state, route) ? [servedHostOf(state, route), ...namesOf(state, route).slice(1)] : [];
+    return hosts.find((host) => kindAt(state, host) === 'Gateway');
   }
 
   #permittedClient(route: Route): Client {
@@ -244,7 +264,8 @@ export class Requests {
     if (preflight.includes('Access-Control-Request-Method')) headers.push(['Access-Control-Request-Method', 'POST']);
     const method = preflight.includes('OPTIONS') ? 'OPTIONS' : random.weighted({ GET: 4, POST: 1 });
     if (method === 'POST') headers.push(['Content-Length', '0']);
-    const host = servedHostOf(this.state, route);
+    const sharedHost = typeof client.entry === 'string' ? this.#sharedHostOf(route) : undefined;
+    const host = sharedHost ?? servedHostOf(this.state, route);
     return { client, method, host, servername: host, path, headers };
   }
 
@@ -275,7 +296,7 @@ export class Requests {
     const hasAlias =
       host === hostOf(state) &&
       typeof client.entry === 'string' &&
-      state.routes.some((route) => has(route, 'server-alias'));
+      state.routes.some((route) => namesOf(state, route).includes(alias));
     if (hasAlias && random.chance(25))
       return { ...request, servername: alias, host: random.pick([alias, alias, host]) };
     return random.chance(20)

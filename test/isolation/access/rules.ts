@@ -1,15 +1,19 @@
 // Who may reach a Pod, according to the manual. Nothing here asks rendergate, or shares code with it.
 import { posix } from 'node:path';
 import type { Identity } from './keys.js';
+import { kindAt } from './sharing.js';
 import { aliasOf, DELEGATED_PATHS, detour, has, hasSnippetRule, hostOf, isIngress, isStream } from './state.js';
 import {
+  isShared,
   LISTENERS,
+  needsDelegation,
   needsJwt,
   needsToken,
   OUTSIDER,
   ownersOf,
   pathsOf,
   SECRET_PATH,
+  servedHostOf,
   USERS,
   usesRegex,
 } from './state.js';
@@ -132,8 +136,8 @@ export function jwtRefusal(state: State, route: Route, token: Token | undefined)
 export function misrouting(state: State, route: Route, given: Visit): string | undefined {
   const visit = afterRewrite(route, given);
   const { entry } = visit.client;
-  if (isIngress(route) !== (typeof entry === 'string') || (route.port ?? entry) !== entry)
-    return 'it is on another port';
+  const isOnPort = typeof entry === 'string' ? isIngress(route) || isShared(state, route) : !isIngress(route);
+  if (!isOnPort || (route.port ?? entry) !== entry) return 'it is on another port';
   if (isStream(route)) return undefined;
   const path = normalize(visit.sent);
   if (pathsOf(route).every((own) => rank(state, route, own, path) === 0)) return 'none of its paths matches';
@@ -167,6 +171,7 @@ export function mustServe(state: State, route: Route, entry: Peer['entry']): boo
     ({ kind, tenant }) => kind === 'TCPRoute' || (tenant === OUTSIDER) === (route.tenant === OUTSIDER),
   );
   if (!isIngress(route)) return (rivals.find(({ port }) => port === entry) ?? route) === route;
+  if (kindAt(state, servedHostOf(state, route)) === 'Gateway') return false;
   const ingresses = rivals.filter(isIngress);
   if (ingresses.some((one) => has(one, 'ssl-passthrough'))) {
     const isPlain = route.features.every((name) => /^(ssl-passthrough|.*-source-range)$/.test(name));
@@ -198,10 +203,6 @@ function siblingsOf(state: State, route: Route): Route[] {
   return state.routes
     .filter((one) => one.tenant === route.tenant && isIngress(one) === isIngress(route) && !isStream(one))
     .filter((one) => one === route || !exceedsDelegation(state, one));
-}
-
-function needsDelegation(state: State, { tenant }: Route): boolean {
-  return state.settings.hasOwnership && tenant === 1 && !ownersOf(state).includes(tenant);
 }
 
 /** A delegate's route is not served at all if it has another path, or a feature that affects the whole host. */

@@ -13,6 +13,8 @@ export interface Settings {
   readonly hasOffloadedPort: boolean;
   /** The proxy is the owner of shared limits. Otherwise it decides alone. No client reaches a limit. */
   readonly ownsLimits: boolean;
+  /** The routes for HTTP also attach to a Gateway on the ports of the Ingresses. */
+  readonly hasSharedGateway: boolean;
   /** Entries of `extraContext` that make no difference to the model. */
   readonly others: Readonly<Record<string, unknown>>;
 }
@@ -48,5 +50,6 @@ export function settingsOf(seed: number): Settings {
     hasZones: isOn(),
     hasOffloadedPort: isOn(),
     ownsLimits: isOn(),
+    hasSharedGateway: isOn(),
   };
 }

@@ -113,6 +113,22 @@ export function ownersOf({ seed }: State): TenantIndex[] {
   return seed % 3 === 0 ? [0] : [0, 1];
 }
 
+export function needsDelegation(state: State, { tenant }: Route): boolean {
+  return state.settings.hasOwnership && tenant === 1 && !ownersOf(state).includes(tenant);
+}
+
+/** Whether the route attaches to the shared Gateway, besides the Gateway of its history. */
+export function isShared({ settings }: State, route: Route): boolean {
+  return settings.hasSharedGateway && !isIngress(route) && !isStream(route);
+}
+
+/** An owner's route on the shared Gateway also names the alias, which it serves until an Ingress has `server-alias`. */
+export function namesOf(state: State, route: Route): string[] {
+  const isOwner = route.tenant !== OUTSIDER && !needsDelegation(state, route);
+  const hasAlias = isIngress(route) ? has(route, 'server-alias') : isShared(state, route) && isOwner;
+  return [declaredHostOf(state, route), ...(hasAlias ? [aliasOf(state)] : [])];
+}
+
 /** What `delegate-hosts` gives to the other tenant: one shared path, and the own path of every route. */
 export const DELEGATED_PATHS = ['/pub', ...Array.from({ length: 20 }, (_, at) => `/the_own_path_of_r${at + 1}`)];
 

@@ -17,12 +17,25 @@ import type { Arrival, Observer, Pods } from './pods.js';
 import { forwardedFor } from './proxy-chains.js';
 import { type Request, Requests } from './requests.js';
 import { exclusion, misrouting, mustServe, trespass } from './rules.js';
-import { has, hostOf, isStream, LISTENERS, namespaceOf, other, REDIRECT_HOST, redirects, rolesOf } from './state.js';
+import { intrusion } from './sharing.js';
+import {
+  has,
+  hostOf,
+  isIngress,
+  isStream,
+  LISTENERS,
+  namespaceOf,
+  other,
+  REDIRECT_HOST,
+  redirects,
+  rolesOf,
+} from './state.js';
 import type { Role, Route, State } from './state.js';
 import { GRACE_MS, type Timeline } from './timeline.js';
 import { encode } from './tokens.js';
 
 export const JUDGED_OVER_HTTP3 = 'HTTP/3 requests judged at Pods';
+export const JUDGED_ON_SHARED_GATEWAY = 'requests of the shared Gateway judged at Pods';
 
 export interface Finding {
   readonly property: Property;
@@ -334,12 +347,15 @@ export class Trial {
       );
       check('access', first, (state, route) => because('a request although ', misrouting(state, route, visit)));
       check('ownership', oldest, (state, route) => because('a request although ', trespass(state, route, visit)));
+      if (typeof client.entry === 'string')
+        check('sharing', oldest, (state, route) => because('a request although ', intrusion(state, route, host)));
     }
     if (!isWhole) check('headers', oldest, (state, route) => because('the forged ', forgery(state, route, delivery)));
 
     tally.add('requests judged at Pods');
     if (client.jwt) tally.add('requests with a bearer token judged at Pods');
     if (held.protocol === 'HTTP/3') tally.add(JUDGED_OVER_HTTP3);
+    if (typeof client.entry === 'string' && !isIngress(owner)) tally.add(JUDGED_ON_SHARED_GATEWAY);
     if (pod.since > timeline.applied())
       tally.add('requests judged at Pods that joined before their rules were applied');
     const route = this.state.routes.find(({ name }) => name === pod.route);
