@@ -1833,7 +1833,6 @@ settings:
     - externalAuth
     - jwtProviders
     - zoneAwareRouting
-    - sharedGateway
     - gateway
     - keepRateLimits
     - backendProfiles
