@@ -11,9 +11,8 @@ import { readerShell } from './reader-shell.js';
 
 const HOST = 'store.example.com';
 const STOP_FILE = '/var/lib/stop-store-clients';
-/** Gives this machine's requests an address in the guide's allow list. */
-const FROM_OFFICE =
-  'POSTROUTING -p tcp -m multiport --dports 80,443 -m addrtype --src-type LOCAL -j SNAT --to 192.0.2.10';
+/** In the guide's allow list. */
+const OFFICE = '192.0.2.10';
 const PROGRAM = `http.createServer((q, r) => r.end('api got ' + q.url + '\\n')).listen(8080); process.on('SIGTERM', process.exit)`;
 
 async function addApplication(install: Installation): Promise<void> {
@@ -23,6 +22,15 @@ async function addApplication(install: Installation): Promise<void> {
   await kubectl('expose', 'deployment', 'api', '--port=80', '--target-port=8080');
   await install.apply([tlsSecret('store/store-tls', await issue('store', [HOST]))]);
   await kubectl('rollout', 'status', 'deployment/api', '--timeout=3m');
+}
+
+/** Gives the first node's requests for these addresses the address of the office. */
+async function setOfficeAddress(install: Installation, addresses: readonly string[], isOn: boolean): Promise<void> {
+  for (const address of addresses) {
+    const match = `-m addrtype --src-type LOCAL -m conntrack --ctorigdst ${address} --ctorigdstport 443`;
+    await install.shell(`iptables -t nat ${isOn ? '-I' : '-D'} POSTROUTING -p tcp ${match} -j SNAT --to ${OFFICE}`);
+  }
+  await install.shell(`ip route ${isOn ? 'add' : 'del'} ${OFFICE} via ${addresses[0]}`, 'node-2');
 }
 
 /** Asks every node, over HTTPS and HTTP, until the stop file exists. Each request has its own connection. */
@@ -39,13 +47,12 @@ function clientScript(addresses: readonly string[]): string {
 
 /** Follows the guide with host ports. Clients inside and outside the allow list run from when its Ingress is served. */
 export async function sharedGatewayGuide(install: Installation, state: string): Promise<string> {
-  const run = (script: string) => outputOf(install.machine.client('sh', ['-c', script]));
   await install.kubectl('apply', '--server-side', '-f', gatewayCrdDirectory());
   await install.deploy(CHART, 'test', '--set=haproxy.hostPort.enabled=true,gatewayClass.create=true');
   await addApplication(install);
-  await run(`rm -f ${STOP_FILE}; iptables -t nat -I ${FROM_OFFICE}`);
   const nodes = await install.kubectl('get', 'nodes', '-o=jsonpath={.items[*].status.addresses[0].address}');
-  const [firstNode = ''] = nodes.split(' ');
+  const addresses = nodes.split(' ');
+  await setOfficeAddress(install, addresses, true);
 
   const counts = new Map<string, number>();
   const clients: Promise<unknown>[] = [];
@@ -59,9 +66,9 @@ export async function sharedGatewayGuide(install: Installation, state: string): 
   const shell = readerShell(install, state, 'shared-gateway');
   const bash: typeof shell.bash = async (args) => {
     if (clients.length === 0 && args.at(-1)?.endsWith('kubectl apply -f routes.yaml') === true) {
-      record('office', install.machine.client('sh', ['-c', clientScript(nodes.split(' '))]));
+      record('office', install.machine.client('sh', ['-c', clientScript(addresses)]));
       const onNode = `nsenter --net --target "$(cat /run/node-2.pid)" sh -c "$0"`;
-      record('outsider', install.machine.client('sh', ['-c', onNode, clientScript([firstNode])]));
+      record('outsider', install.machine.client('sh', ['-c', onNode, clientScript(addresses.slice(0, 1))]));
     }
     return shell.bash(args);
   };
@@ -73,8 +80,9 @@ export async function sharedGatewayGuide(install: Installation, state: string): 
     console.error(shell.outputs.join('\n'));
     throw error;
   } finally {
-    await run(`touch ${STOP_FILE}; iptables -t nat -D ${FROM_OFFICE}`);
+    await outputOf(install.machine.client('touch', [STOP_FILE]));
     await Promise.all(clients);
+    await setOfficeAddress(install, addresses, false);
     await install.kubectl('delete', 'namespace', 'store');
     await install.deploy();
   }
