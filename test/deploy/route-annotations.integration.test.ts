@@ -166,6 +166,31 @@ describe('a review of an HTTPRoute', () => {
     });
   });
 
+  describe('with headers from an annotation and from a rule', () => {
+    const large = (bytes: number): string => `X-Large: ${'a'.repeat(bytes)}`;
+    const value = 'b'.repeat(4000);
+    const ofResponse = { type: 'ResponseHeaderModifier', responseHeaderModifier: { set: [{ name: 'X-Both', value }] } };
+    const reviewOf = (annotations: Record<string, string>, fields: object) =>
+      cluster.review(route('web', annotations, prefixRule('/', 'web', fields)));
+
+    it.each<[string, Record<string, string>, object]>([
+      ['filters[0].requestHeaderModifier', { 'request-headers': large(3000) }, { filters: [setting(value)] }],
+      ['filters[0].responseHeaderModifier', { 'response-headers': large(3000) }, { filters: [ofResponse] }],
+      ['sessionPersistence', { 'response-headers': large(6000) }, { sessionPersistence: { sessionName: 'id' } }],
+    ])('does not serve a rule whose %s no longer fits into the buffer', async (field, annotations, fields) => {
+      const warnings = (await reviewOf(annotations, fields)).warnings.join(' ');
+
+      expect(warnings).toContain(`spec.rules[0].${field}`);
+      expect(warnings).toMatch(/adds \d+ bytes to a message together with the annotations for headers/);
+    });
+
+    it('counts requests and responses separately', async () => {
+      const verdict = await reviewOf({ 'request-headers': large(3000) }, { filters: [ofResponse] });
+
+      expect(verdict).toMatchObject({ allowed: true, warnings: [] });
+    });
+  });
+
   it.each([fullPath('/odata/$metadata'), filtered(setting('from $5'))])(
     'takes other text with "$" as text',
     async (object) => {

@@ -18,11 +18,22 @@ interface GivenFilter {
   settings: object;
   field: string;
 }
+
+/** How much a message grows in HAProxy's buffer. */
+export interface AddedBytes {
+  request: number;
+  response: number;
+}
+
 const MAX_FILTERS = 16;
 
-/** Fails for a value that cannot be written to the configuration. Returns neither field if there is nothing to apply. */
+/**
+ * Fails for a value that cannot be written to the configuration. Returns neither field if there is nothing to apply.
+ * @param annotated What the route's annotations add. It shares the buffer with the filters.
+ */
 export function readFilters(
   instance: Instance,
+  annotated: AddedBytes | undefined,
   rule: HttpRule | undefined,
   ruleField: string,
   backendRef?: HttpBackendRef,
@@ -34,17 +45,21 @@ export function readFilters(
   const given = [...filtersOf(rule, ruleField, report), ...filtersOf(backendRef, refField ?? ruleField, report)];
 
   const filters: Filters = {};
+  const checkSize = (field: string): void => {
+    const limit = filterSpace(instance.extraContext) - (rule?.sessionPersistence ? SESSION_BYTES : 0);
+    const bytes = addedBytes(filters, annotated);
+    if (bytes <= limit) return;
+    const together = bytes > addedBytes(filters) ? ' together with the annotations for headers' : '';
+    report(field, `adds ${bytes} bytes to a message${together}, the limit is ${limit}`);
+  };
   const types = given.map(({ type }) => type);
   for (const { type, filter, settings, field } of given) {
     filter.read(settings, filters, { instance, field, types, report });
     warnAboutVariables(instance, type, settings, field);
     if (filters.path?.isPrefix) checkPrefixMatches(listOf(rule?.matches), `${field}.path`, report);
-    const [bytes, limit] = [
-      addedBytes(filters),
-      filterSpace(instance.extraContext) - (rule?.sessionPersistence ? SESSION_BYTES : 0),
-    ];
-    if (bytes > limit) report(field, `adds ${bytes} bytes to a message, the limit is ${limit}`);
+    checkSize(field);
   }
+  if (rule?.sessionPersistence) checkSize(`${ruleField}.sessionPersistence`);
   const timeouts = readTimeouts(rule?.timeouts, `${ruleField}.timeouts`);
   const timeout = attemptTimeout(timeouts);
   if (timeout !== undefined) filters.timeout = timeout;
@@ -74,8 +89,8 @@ function filtersOf(owner: HttpRule | HttpBackendRef | undefined, ownerField: str
 }
 
 /** How much the request or the response can grow, whichever is more. */
-function addedBytes(filters: Filters): number {
-  let [request, response] = [0, 0];
+function addedBytes(filters: Filters, annotated: AddedBytes = { request: 0, response: 0 }): number {
+  let { request, response } = annotated;
   for (const feature of FEATURES) {
     const added = feature.addedBytes?.(filters);
     request += added?.request ?? 0;

@@ -11,8 +11,10 @@ import { externalAuthOf } from '../features/external-auth/policy.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
+import type { AddedBytes } from '../policy/filters.js';
 import { publishFeatures } from '../policy/from-features.js';
 import { millisecondsOf } from '../values/durations.js';
+import { headerBytes } from '../values/headers.js';
 
 const CONSEQUENCE = 'requests get a 403';
 
@@ -30,6 +32,8 @@ export interface RouteAccess {
   users?: UsersSource | undefined;
   /** How long the annotations let a server be silent. */
   idleMilliseconds?: number | undefined;
+  /** The size of the headers that the annotations add. */
+  addedBytes?: AddedBytes;
 }
 
 function appliesToRoutes(key: string): boolean {
@@ -88,6 +92,7 @@ export function checkRouteAccess(given: Instance): RouteAccess {
     restricts,
     users,
     idleMilliseconds,
+    addedBytes: { request: headerBytes(settings.requestHeaders), response: headerBytes(settings.responseHeaders) },
     ...(problem && { unresolved: { ...problem, reason: INVALID_AUTH_SECRET } }),
   };
 }

@@ -6,7 +6,7 @@ import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { attempt, type RouteProblem } from '../common/problems.js';
 import { hasAccessFilter } from '../policy/filter-table.js';
-import { readFilters } from '../policy/filters.js';
+import { type AddedBytes, readFilters } from '../policy/filters.js';
 import type { RouteAccess } from './access.js';
 import { parseWeight, resolveBackendRef, routeBackend, withIdleTimeout } from './backend-refs.js';
 import { checkFilterServices } from './filter-services.js';
@@ -47,12 +47,13 @@ const MAX_MATCHES = 64;
 export function readRouteRules(
   instance: RouteInstance,
   findings: RouteFindings,
-  { blocked, restricts, idleMilliseconds: idle }: RouteAccess,
+  access: RouteAccess,
 ): PlannedRules & { ifResolved?: PlannedRules } {
+  const { blocked, idleMilliseconds: idle } = access;
   const given = orDefault(instance.item.spec?.rules);
   const budget = regexBudget();
   const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) =>
-    readRule(instance, rule, field, findings, restricts, budget),
+    readRule(instance, rule, field, findings, access, budget),
   );
   warnAboutRepeatedNames(instance, listOf(given));
   warnAboutPreflights(instance, rules);
@@ -96,7 +97,7 @@ function readRule(
   given: Optional<HttpRule>,
   field: string,
   { rejection, unresolved, ignored }: RouteFindings,
-  isRestricted: boolean,
+  { restricts: isRestricted, addedBytes }: RouteAccess,
   budget: RegexBudget,
 ): Rule {
   const rule = parseMapping(given, field);
@@ -134,13 +135,14 @@ function readRule(
     label: typeof rule.name === 'string' ? quote(rule.name) : field,
     matches: matches.filter((match) => match !== undefined),
     wider,
-    shares: attempt(problems, () => readShares(instance, rule, field, problems, unresolved, ignored)) ?? [],
+    shares: attempt(problems, () => readShares(instance, addedBytes, rule, field, problems, unresolved, ignored)) ?? [],
     problems,
   };
 }
 
 function readShares(
   instance: RouteInstance,
+  annotated: AddedBytes | undefined,
   rule: HttpRule,
   ruleField: string,
   problems: RouteProblem[],
@@ -153,11 +155,12 @@ function readShares(
       problems.push({ ...unsupported, message: `${unsupported.message} (HTTP 500); change or remove it` });
     return filters;
   };
-  const ruleFilters = supported(readFilters(instance, rule, ruleField));
+  const ruleFilters = supported(readFilters(instance, annotated, rule, ruleField));
   const shares = parseList(rule.backendRefs, `${ruleField}.backendRefs`, MAX_TARGETS, (given, field) => {
     const ref = parseMapping(given, field);
     const service = resolveBackendRef(instance, ref, field, unresolved, true);
-    const filters = 'filters' in ref ? supported(readFilters(instance, rule, ruleField, ref, field)) : ruleFilters;
+    const filters =
+      'filters' in ref ? supported(readFilters(instance, annotated, rule, ruleField, ref, field)) : ruleFilters;
     const weight = parseWeight(ref.weight, `${field}.weight`);
     const backend = routeBackend(instance.renderSubject, service, filters);
     const missing = service ? undefined : namedService(instance.renderSubject, ref);

@@ -101,9 +101,16 @@ export function checkHeaderSize(edits: HeaderEdit[], context: Pick<ParseContext,
   };
   limit(edits.length, MAX_CHANGES, 'header changes');
   limit(edits.filter(({ value = [] }) => value.length > 1).length, MAX_COMPUTED, 'header values with variables');
-  const sizes = edits.map(({ name, value }) => (value ? DESCRIPTOR_BYTES + byteLength(name + value.join('')) : 0));
-  const bytes = sizes.reduce((sum, size) => sum + size, 0);
-  limit(bytes, filterSpace(context.extraContext), 'bytes of headers');
+  limit(headerBytes(edits), filterSpace(context.extraContext), 'bytes of headers');
+}
+
+/** The bytes that the changes of an annotation or a filter add to a message in HAProxy's buffer. */
+export function headerBytes(changes: { name: string; value?: Text | string | undefined }[] = []): number {
+  let bytes = 0;
+  for (const { name, value } of changes) {
+    if (value !== undefined) bytes += DESCRIPTOR_BYTES + byteLength([name, value].flat().join(''));
+  }
+  return bytes;
 }
 
 export function byteLength(value: string): number {

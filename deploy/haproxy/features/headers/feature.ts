@@ -5,10 +5,10 @@ import { headerAction } from '../../backend/words.js';
 import type { HeaderModifier } from '../../common/gateway-api.js';
 import { HEADER, type KnownFields } from '../../common/known-fields.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
-import { parseHeaderLines } from '../../values/headers.js';
+import { headerBytes, parseHeaderLines } from '../../values/headers.js';
 import { parseVariables } from '../../values/variables.js';
 import type { Feature } from '../feature.js';
-import { headerBytes, readHeaderChanges } from './filter.js';
+import { readHeaderChanges } from './filter.js';
 import { preparations, verifiedValues } from './saved-values.js';
 
 const HEADER_LINES = 'one change on each line: "NAME: VALUE" sets, "+NAME: VALUE" adds and "-NAME" removes';

@@ -10,9 +10,8 @@ const MAX_CHANGES = 16;
 const CONNECTION_HEADERS = ['connection', 'transfer-encoding', 'upgrade'];
 // These frame messages or detect request loops.
 const PROTECTED = ['content-length', 'x-rendergate-hop'];
-// HAProxy stores the length of a name in one byte, in a descriptor of eight.
+// HAProxy stores the length of a name in one byte.
 const MAX_NAME = 255;
-const DESCRIPTOR_BYTES = 8;
 
 export function readHeaderChanges(modifier: HeaderModifier, modifierField: string, report: Report): HeaderFilter[] {
   const changes = new Map<string, HeaderFilter>();
@@ -53,13 +52,4 @@ function readValue(value: unknown, field: string): string {
   }
   // HTTP/1.1 ignores surrounding whitespace, and HTTP/2 forbids it.
   return value.trim();
-}
-
-export function headerBytes(changes: HeaderFilter[]): number {
-  let bytes = 0;
-  for (const { name, value } of changes) {
-    if (value !== undefined)
-      bytes += DESCRIPTOR_BYTES + name.length + encodeURIComponent(value).replace(/%../g, '.').length;
-  }
-  return bytes;
 }
