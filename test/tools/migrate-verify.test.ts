@@ -3,7 +3,7 @@ import { createServer as createTcpServer } from 'node:net';
 import { describe, expect, it } from '@jest/globals';
 import { addressRuleFindings } from '../../src/tools/migrate/verify/address-rules.js';
 import { compare } from '../../src/tools/migrate/verify/compare.js';
-import { regexExamples } from '../../src/tools/migrate/verify/regex-examples.js';
+import { regexExamples } from '../../src/tools/path-examples.js';
 import { planOf } from '../../src/tools/migrate/verify/requests.js';
 import { send } from '../../src/tools/migrate/verify/send.js';
 import { documents, rendergate } from '../cli/run-cli.js';

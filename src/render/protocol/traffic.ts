@@ -199,6 +199,13 @@ export interface RequestTrace {
   readonly nearest?: NearMiss | undefined;
 }
 
+/** A request whose route has left one entry point, and the entry points that have gained routes of its host. */
+export interface MovedRequest {
+  readonly request: TrafficRequest;
+  readonly from: string;
+  readonly to: readonly string[];
+}
+
 /** An access rule that an object asks for, and that the templates may not declare. */
 export interface Restriction {
   readonly object: ObjectRef;
@@ -249,6 +256,8 @@ export interface TrafficApi {
     { readonly limit?: number; readonly restrictions?: Record<'before' | 'after', readonly Restriction[]> },
     ImpactReport,
   ];
+  /** For each request, the mark's answer at `from` and the accepted root's at `to`, as in `RequestTrace`. */
+  answersSinceMark: [readonly MovedRequest[], readonly Pick<Impact, 'before' | 'after'>[]];
   /** An entry for each object of the accepted root that serves requests, and one for each cause of a `fault`. */
   declaredObjects: [null, readonly { readonly object: NamedObject; readonly fault?: string }[]];
   /** For the accepted root. Null if the configuration declares no traffic. */

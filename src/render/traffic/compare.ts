@@ -161,7 +161,7 @@ function accessValueCount({ access }: Answer): number {
 }
 
 /** Multiplying all weights changes nothing. */
-function targetsOf({ backends, canary }: Answer): unknown {
+export function targetsOf({ backends, canary }: Answer): unknown {
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);
   const shares = new Map<string | undefined, number>();
   for (const { service, weight } of backends) shares.set(service, (shares.get(service) ?? 0) + weight);

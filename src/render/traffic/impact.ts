@@ -84,7 +84,7 @@ function onlyIn<T>(list: readonly T[], other: readonly T[]): readonly T[] {
   return list.filter((one) => !other.some((another) => isDeepStrictEqual(one, another)));
 }
 
-function destinationOf({ backends, actions, canary, failure }: Answer): string {
+export function destinationOf({ backends, actions, canary, failure }: Answer): string {
   const redirect = actions.find(answersAll);
   if (backends.length === 0 || (redirect && !failure))
     return failure ? failureTitle(failure) : `${redirect?.description}`;
@@ -100,7 +100,7 @@ function failureTitle(failure: Failure): string {
   return `${failure.status ?? 'closed'} (${failureText(failure)})`;
 }
 
-function ruleTitle({ type, values = [] }: AccessRule): string {
+export function ruleTitle({ type, values = [] }: AccessRule): string {
   const more = values.length > LISTED_VALUES ? ` and ${values.length - LISTED_VALUES} more` : '';
   return `${type} ${values.slice(0, LISTED_VALUES).join(', ')}${more}`.trimEnd();
 }

@@ -1,6 +1,7 @@
 import {
   type AccessRule,
   type Action,
+  type Answer,
   type Failure,
   failureText,
   type NearMiss,
@@ -27,7 +28,27 @@ export function traceRequest(kinds: Kinds, index: TrafficIndex, request: Traffic
   return [...traces.filter(({ answer }) => answer), ...traces.filter(({ answer }) => !answer)];
 }
 
-function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: TrafficRequest): RequestTrace {
+/** The answer of the first of these entry points that has one. Only their scheme must be the request's, not their port. */
+export function answerAt(
+  kinds: Kinds,
+  router: Router,
+  entryPoints: readonly string[],
+  request: TrafficRequest,
+): Answer | undefined {
+  return entryPoints
+    .filter((name) => (router.listener(name, request.host)?.record.scheme ?? request.scheme) === request.scheme)
+    .map((name) => traceAt(kinds, router, name, request, () => undefined).answer)
+    .find((answer) => answer !== undefined);
+}
+
+/** @param findNearest It visits all routes of the entry point. */
+function traceAt(
+  kinds: Kinds,
+  router: Router,
+  entryPoint: string,
+  request: TrafficRequest,
+  findNearest: typeof nearestMiss = nearestMiss,
+): RequestTrace {
   const { scheme, host, method, target } = request;
   const [, path = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(target) ?? [];
   const headers = request.headers.map(([name, value]) => ({ name, value }));
@@ -76,14 +97,14 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
     return {
       ...trace,
       answer: { ...answer, access: answer.access.filter(isOnPath), actions },
-      ...(isUnrouted && { nearest: nearestMiss(kinds, router, requests, listener) }),
+      ...(isUnrouted && { nearest: findNearest(kinds, router, requests, listener) }),
     };
   }
   const cause =
     listener === undefined || listener.record.host === '*'
       ? 'no rule matches this host and path'
       : `no rule of ${listener.record.host} matches`;
-  return { ...refuse({ status: 404, cause }), nearest: nearestMiss(kinds, router, requests, listener) };
+  return { ...refuse({ status: 404, cause }), nearest: findNearest(kinds, router, requests, listener) };
 }
 
 /** An entry point takes no connections if all its listeners refuse them. */

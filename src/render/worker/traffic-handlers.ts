@@ -6,7 +6,8 @@ import { compareTraffic } from '../traffic/compare.js';
 import { reportOf } from '../traffic/impact.js';
 import { exportTraffic, importTraffic, type OwnTraffic, routeLosses } from '../traffic/other-config.js';
 import { withRestrictions } from '../traffic/restrictions.js';
-import { traceRequest } from '../traffic/trace-request.js';
+import { Router } from '../traffic/router.js';
+import { answerAt, traceRequest } from '../traffic/trace-request.js';
 import { NO_TRAFFIC, type TrafficIndex } from '../traffic/traffic-index.js';
 import type { Renderer } from './renderer.js';
 import type { Handlers } from './request-loop.js';
@@ -43,6 +44,13 @@ export function trafficHandlers(renderer: Renderer, reviewer: Reviewer): Pick<Ha
     impactSinceMark: ({ limit, restrictions }) => {
       const before = withRestrictions(mark.traffic, restrictions?.before);
       return report(mark.kinds, before, withRestrictions(accepted(), restrictions?.after), limit);
+    },
+    answersSinceMark: (moved) => {
+      const [older, newer] = [new Router(mark.traffic), new Router(accepted())];
+      return moved.map(({ request, from, to }) => ({
+        before: answerAt(mark.kinds, older, [from], request),
+        after: answerAt(config, newer, to, request),
+      }));
     },
     declaredObjects: () => {
       const all = accepted().valuesArray();

@@ -17,6 +17,8 @@ import { hasSameContent, type Tree } from './tree.js';
 
 /** Of the understood annotations, those whose values are not compared, and may decide who gets through or where to. */
 const OPAQUE_ANNOTATION = /snippet|\/(enable-(?!cors)|modsecurity|satisfy|default-backend|mirror-|deny-paths|config-)/;
+/** ingress2gateway puts its version there. No controller reads it. */
+const GENERATOR_ANNOTATION = 'gateway.networking.k8s.io/generator';
 const COMMON_FILTER = /^(Re(quest|sponse)HeaderModifier|RequestRedirect|URLRewrite|RequestMirror|CORS)$/;
 
 export function objectCoverage(
@@ -133,9 +135,11 @@ function lostRules(before: Parsed, after: Parsed): readonly string[] {
 
 /** The settings that may affect traffic in ways that the comparison does not know. Undefined if there are none. */
 function opaquePartOf({ value }: Parsed, isOwn: boolean): Mapping | undefined {
-  const annotations = entriesOf(valueAt(value, ['metadata', 'annotations'])).filter(([key]) =>
-    UNDERSTOOD_ANNOTATION.test(key) ? !isOwn && OPAQUE_ANNOTATION.test(key) : PROXY_ANNOTATION.test(key),
-  );
+  const annotations = entriesOf(valueAt(value, ['metadata', 'annotations']))
+    .filter(([key]) => key !== GENERATOR_ANNOTATION)
+    .filter(([key]) =>
+      UNDERSTOOD_ANNOTATION.test(key) ? !isOwn && OPAQUE_ANNOTATION.test(key) : PROXY_ANNOTATION.test(key),
+    );
   const [spec = {}] = mappingsAt(value, 'spec');
   const filters = [...mappingsAt(spec, 'rules', 'filters'), ...mappingsAt(spec, 'rules', 'backendRefs', 'filters')];
   const unknown = filters.filter(({ type }) => !COMMON_FILTER.test(String(type)));

@@ -6,6 +6,7 @@ import type { ImpactReport, Restriction } from '../../render/protocol/traffic.js
 import type { Engine } from '../offline/engine.js';
 import { ALL_IMPACTS } from '../offline/impact.js';
 import { type Reload, reloadOf } from '../offline/reload.js';
+import { movedRequestImpacts } from './moved-requests.js';
 import { restrictionsOf } from './restrictions.js';
 import { parseStored } from './stored.js';
 
@@ -34,7 +35,8 @@ export async function changeSince(before: ServedState, engine: Engine): Promise<
   const { host, config, runtime } = engine;
   const after = await stateOf(engine);
   const restrictions = { before: before.restrictions, after: after.restrictions };
-  const { impacts, isDeclared } = await host.request('impactSinceMark', { limit: ALL_IMPACTS, restrictions });
+  const { impacts: found, isDeclared } = await host.request('impactSinceMark', { limit: ALL_IMPACTS, restrictions });
+  const impacts = [...found, ...(await movedRequestImpacts(engine, found))];
   const reload = reloadOf(before.files, after.files, config, await runtime.checker.probeVersion?.());
   return { impacts, isDeclared, reload, quarantined: newlyQuarantined(after.quarantined, before.quarantined) };
 }

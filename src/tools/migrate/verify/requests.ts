@@ -1,8 +1,8 @@
 import { DNS_SUBDOMAIN } from '../../../input/names.js';
 import type { ObjectChange } from '../../../render/protocol/objects.js';
+import { nearMissesOf, regexExamples } from '../../path-examples.js';
 import { booleanOf, IngressFields, listAt, stringsAt } from '../ingress.js';
 import { PROTOCOLS } from './addresses.js';
-import { regexExamples } from './regex-examples.js';
 
 export interface Request {
   readonly method: 'GET' | 'OPTIONS';
@@ -70,7 +70,8 @@ export function planOf(object: ObjectChange, protocols: readonly string[]): Plan
   const aliases = ingress.get('server-alias')?.match(/[^\s,]+/g) ?? [];
   for (const { host, paths } of ingress.rules.length > 0 ? ingress.rules : [{ host: '', paths: [] }]) {
     const examples = paths.length > 0 ? paths.flatMap(examplesOf) : ['/'];
-    for (const name of [host, ...aliases]) add(name, examples, ['/', ...examples.flatMap(nearMissesOf)]);
+    const nearMisses = ['/', ...examples.flatMap((path) => nearMissesOf(path, MARKER))];
+    for (const name of [host, ...aliases]) add(name, examples, nearMisses);
     if (typeof host === 'string' && booleanOf(ingress.get('from-to-www-redirect')))
       add(host.startsWith('www.') ? host.slice(4) : `www.${host}`, ['/']);
   }
@@ -79,12 +80,6 @@ export function planOf(object: ObjectChange, protocols: readonly string[]): Plan
   for (const protocol of tls.length > 0 ? PROTOCOLS : ['http:'])
     if (!protocols.includes(protocol)) gaps.add(`--from and --to have no ${protocol}// URL`);
   return { requests: [...requests.values()], gaps: [...gaps] };
-}
-
-/** With the other ending, below the path, and with a longer last segment. */
-function nearMissesOf(path: string): string[] {
-  const bare = path.replace(/\/$/, '');
-  return bare === '' ? [`/${MARKER}`] : [bare, `${bare}/`, `${bare}/${MARKER}`, `${bare}-${MARKER}`];
 }
 
 function encodePath(path: string): string {

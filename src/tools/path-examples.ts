@@ -1,5 +1,6 @@
+// Invents paths for the commands that compare two ways of serving a route.
 import { type AST, RegExpParser } from '@eslint-community/regexpp';
-import { BoundedRegex } from '../../../util/bounded-regex.js';
+import { BoundedRegex } from '../util/bounded-regex.js';
 
 const CHARACTERS = [...'x1abcdefghijklmnopqrstuvwyz023456789-_./~'];
 const MAX_LENGTH = 256;
@@ -30,4 +31,10 @@ function exampleOf(node: AST.Pattern | AST.Element, variant: number): string {
   if (!('alternatives' in node)) return CHARACTERS.find((one) => new RegExp(node.raw, 'i').test(one)) ?? '';
   const elements = node.alternatives[variant % node.alternatives.length]?.elements ?? [];
   return elements.map((element) => exampleOf(element, variant)).join('');
+}
+
+/** With the other ending, below the path, and with a longer last segment. `word` is the invented part. */
+export function nearMissesOf(path: string, word: string): string[] {
+  const bare = path.replace(/\/$/, '');
+  return bare === '' ? [`/${word}`] : [bare, `${bare}/`, `${bare}/${word}`, `${bare}-${word}`];
 }
