@@ -17,7 +17,8 @@ const TO_HTTPS = { annotation: 'redirect to HTTPS', filter: '308 redirect to htt
 export function answerDifferences(before: Answer | undefined, after: Answer | undefined): readonly AnswerDifference[] {
   const [was, is] = [outcomeOf(before), outcomeOf(after)];
   const changed = (type: ImpactType): AnswerDifference[] => [{ type, phrase: `${is} instead of ${was}` }];
-  if (before === undefined) return after === undefined ? [] : changed('added');
+  if ([before, after].every(isNotFound)) return [];
+  if (before === undefined) return changed('added');
   if (after === undefined) return changed('removed');
 
   if (!forwards(after)) {
@@ -52,6 +53,10 @@ function actionDifferences(before: Answer, after: Answer): readonly AnswerDiffer
     ...onlyIn(after, before).map((title) => `${title} added`),
   ];
   return phrases.map((phrase) => ({ type: 'action', phrase }));
+}
+
+function isNotFound(answer: Answer | undefined): boolean {
+  return answer === undefined || replyOf(answer)?.status === 404;
 }
 
 function outcomeOf(answer: Answer | undefined): string {
