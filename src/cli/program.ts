@@ -17,6 +17,7 @@ import { addReviewCommand } from './commands/review.js';
 import { addRoutesCommand } from './commands/routes.js';
 import { addServeCommand } from './commands/serve.js';
 import { addStatusCommand } from './commands/status.js';
+import { addUpgradeCheckCommand } from './commands/upgrade-check.js';
 import { addValidateCommand } from './commands/validate.js';
 import { addVersionCommand } from './commands/version.js';
 import { addWaitCommand } from './commands/wait.js';
@@ -29,7 +30,7 @@ const GROUPS = new Map([
     'For operators:',
     [
       ...[addStatusCommand, addWaitCommand, addProxyConfigCommand, addManifestsCommand],
-      ...[addMigrateCommand, addHostOwnershipCommand, addBenchCommand],
+      ...[addMigrateCommand, addHostOwnershipCommand, addUpgradeCheckCommand, addBenchCommand],
     ],
   ],
   ['For template authors:', [addRenderCommand, addValidateCommand, addPlaygroundCommand, addConfigCommand]],

@@ -5,7 +5,7 @@ import { printable, printableJson } from './explain/report.js';
 import { readReports } from './live/reports.js';
 
 export interface VersionOptions extends KubeOptions {
-  readonly installNamespace?: string;
+  readonly installNamespace?: string | undefined;
   readonly client?: boolean;
   readonly output: 'text' | 'json';
 }
@@ -24,7 +24,8 @@ export async function printVersions(options: VersionOptions): Promise<void> {
   process.stdout.write(`${text}\n`);
 }
 
-async function leaderVersion(options: VersionOptions): Promise<string> {
+/** Throws if no route report tells it. */
+export async function leaderVersion(options: Omit<VersionOptions, 'output'>): Promise<string> {
   const client = await apiClient(options);
   try {
     const view = await readReports(client, options.installNamespace, options.namespace ?? client.namespace);

@@ -35,6 +35,7 @@ const OFFLINE_COMMANDS = new Set([
   'render',
   'review',
   'routes',
+  'upgrade-check',
   'validate',
 ]);
 

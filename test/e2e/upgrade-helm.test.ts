@@ -4,7 +4,9 @@ import { expect } from '@jest/globals';
 import type { V1Lease, V1PodList, V1Secret, V1Service } from '@kubernetes/client-node';
 import { CONFIG_SOURCE, parseConfigSource } from '../../src/app/accepted/config-source.js';
 import type { StoredQuarantine } from '../../src/render/protocol/objects.js';
+import { gateway, gatewayClass, httpRoute, prefixRule } from '../deploy/gateway-objects.js';
 import { PROJECT_ROOT } from '../support/project.js';
+import { gatewayCrd } from './gateway-crds.js';
 import { imageOf } from './setup/images.js';
 import { watchContainerFailures } from './setup/missed-stop.js';
 import { buildRelease, LATEST_RELEASE } from './setup/released.js';
@@ -18,6 +20,7 @@ const VALUES = [
   '--set=ingressClass.compatibility=ingress-nginx,server.drainSeconds=5,haproxy.drainSeconds=5',
   '--set=extraContext.defaults.timeout server=77s',
 ];
+const UPGRADE = ['upgrade', 'rendergate', join(PROJECT_ROOT, 'deploy/chart'), '--reuse-values', '--set=image.tag=new'];
 
 async function secretData(cluster: TestCluster, name: string, namespace = NAMESPACE): Promise<Record<string, string>> {
   return (await cluster.get<V1Secret>('secret', name, namespace)).data ?? {};
@@ -129,15 +132,35 @@ scenario(`helm upgrade from ${LATEST_RELEASE}, and helm rollback`, (step) => {
     expect(config.extraContext).toMatchObject({ defaults: { 'timeout server': '77s' } });
   });
 
+  step('the upgrade check names a route that an ignored annotation would close, and stops', async (cluster) => {
+    for (const kind of ['GatewayClass', 'Gateway', 'HTTPRoute']) await cluster.apply(gatewayCrd(kind));
+    await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);
+    const annotations = { 'rendergate.dev/timeout-connect': '5 parsecs' };
+    const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }, { annotations });
+    for (const object of [gatewayClass, gateway('shop', 'edge'), route]) await cluster.apply(object);
+
+    const upgrade = cluster.helm([...UPGRADE, NAMESPACE, TIMEOUT]);
+
+    await expect(upgrade).rejects.toThrow(/HTTPRoute shop\/web.*FAILS after the upgrade.*the checker refuses it/s);
+    await expect(upgrade).rejects.toThrow('pre-upgrade hooks failed');
+    await cluster.kubectl([
+      'annotate',
+      '--overwrite',
+      'httproute/web',
+      '-n',
+      'shop',
+      'rendergate.dev/timeout-connect=5s',
+    ]);
+  });
+
   step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
     containerFailures = watchContainerFailures(cluster, LATEST_RELEASE);
-    const upgrade = ['upgrade', 'rendergate', join(PROJECT_ROOT, 'deploy/chart'), '--reuse-values'];
-    await expectSeamless(cluster, [...upgrade, '--set=image.tag=new'], 'new');
+    await expectSeamless(cluster, UPGRADE, 'new');
     await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
   });
 
   step('so does the rollback', async (cluster) => {
-    await expectSeamless(cluster, ['rollback', 'rendergate'], 'old');
+    await expectSeamless(cluster, ['rollback', 'rendergate', '1'], 'old');
     await cluster.eventually(async () => expect(await reports(cluster)).toBe(''));
   });
 });

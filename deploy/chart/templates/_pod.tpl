@@ -213,10 +213,9 @@ volumeMounts:
   {{- include "rendergate.items" (list .root.Values.haproxy.followerVolumeMounts 2) }}
 {{- end }}
 
-{{/* A hook that checks the RenderConfig in a ConfigMap with the release's image. Takes root, name, hook and configMap.
+{{/* The start of a hook's Pod, up to its containers. Takes root, name, hook, and logs: when Helm prints its log.
 It has the server's labels and annotations, which policies and sidecar injectors read. A failed Pod is kept for its log. */}}
-{{- define "rendergate.checkPod" -}}
-{{- $program := include "rendergate.checkerProgram" .root | fromYaml }}
+{{- define "rendergate.hookPod" -}}
 {{- $server := .root.Values.server -}}
 apiVersion: v1
 kind: Pod
@@ -225,13 +224,20 @@ metadata:
   annotations:
     helm.sh/hook: {{ .hook }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-failed
+    helm.sh/hook-output-log-policy: {{ .logs }}
     {{- with $server.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
   restartPolicy: Never
   {{- include "rendergate.podSettings" (dict "root" .root "name" "rendergate" "component" "server") | nindent 2 }}
+{{- end }}
+
+{{/* A hook that checks the RenderConfig in a ConfigMap with the release's image. Takes root, name, hook and configMap. */}}
+{{- define "rendergate.checkPod" -}}
+{{- $program := include "rendergate.checkerProgram" .root | fromYaml }}
+{{- $server := .root.Values.server -}}
+{{ include "rendergate.hookPod" (dict "root" .root "name" .name "hook" .hook "logs" "hook-failed") }}
   {{- with $program.initContainers }}
   initContainers:
     {{- toYaml . | nindent 4 }}

@@ -3,11 +3,7 @@
 {{- $spec := include "rendergate.spec" . | fromJson }}
 {{- $digest := dict "rendergate.dev/check-digest" (toJson $spec.check | sha256sum) }}
 {{- $server := dict "root" . "name" "rendergate" "component" "server" "annotations" $digest }}
-{{- $socket := "/var/run/rendergate-checker/checker.sock" }}
-{{- /* Each concurrent check, and the audit, needs its own limit, and 128 MiB for files per started GiB. Node.js needs the rest. */}}
-{{- $limit := dig "check" "memory" .Install.checker.checkMiB $spec }}
-{{- $memory := div (add $limit 1023) 1024 | mul 128 | add $limit | mul (dig "check" "concurrency" 2 $spec | add 1 | max 3) | add .Install.checker.nodeMiB }}
-{{- $checker := merge (deepCopy .Values.server.checkerResources) (dict "limits" (dict "memory" (printf "%dMi" $memory))) }}
+{{- $socket := include "rendergate.checkerSocket" . }}
 {{- $program := include "rendergate.checkerProgram" . | fromYaml }}
 {{- $credentials := false }}
 {{- range ($spec.http).origins }}{{ if and . .credentials }}{{ $credentials = true }}{{ end }}{{ end -}}
@@ -26,27 +22,7 @@ spec:
       {{- end }}
       initContainers:
         {{- include "rendergate.items" (list $program.initContainers 8) }}
-        # Runs {{ include "rendergate.hasProxy" . | empty | ternary "check.command" "HAProxy" }} on unreviewed input, so it has its own user, no token and no network.
-        - name: checker
-          {{- include "rendergate.container" (dict "root" . "resources" $checker "user" .Install.checker.user) | nindent 10 }}
-          restartPolicy: Always
-          command: [perl, /app/deploy/no-network.pl, node, /app/dist/bin/rendergate.js]
-          args: [checker, --socket, {{ $socket }}, --config, /etc/rendergate]
-          {{- with $program.env }}
-          env: {{ toJson . }}
-          {{- end }}
-          livenessProbe:
-            exec:
-              command: [node, /app/dist/bin/rendergate.js, checker, --socket, {{ $socket }}, --probe]
-            initialDelaySeconds: 10
-            periodSeconds: 30
-            timeoutSeconds: 30
-            failureThreshold: 5
-          volumeMounts:
-            - { name: config, mountPath: /etc/rendergate, readOnly: true }
-            - { name: checker-socket, mountPath: /var/run/rendergate-checker }
-            - { name: checker-tmp, mountPath: /tmp }
-            {{- include "rendergate.items" (list $program.mounts 12) }}
+        {{- include "rendergate.checkerSidecar" . | nindent 8 }}
       containers:
         - name: rendergate
           {{- include "rendergate.container" (dict "root" . "resources" .Values.server.resources) | nindent 10 }}

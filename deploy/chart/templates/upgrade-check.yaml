@@ -19,4 +19,54 @@ data:
   {{- include "rendergate.configData" . | nindent 2 }}
 ---
 {{ include "rendergate.checkPod" (dict "root" . "name" $name "hook" "pre-upgrade" "configMap" $name) }}
+{{- /*
+Names the routes whose annotations the new image begins to apply. It has a Pod of its own, because Helm is to print only its log.
+A policy may keep it from the API server, which must not prevent the upgrade.
+*/}}
+{{- $apis := .Capabilities.APIVersions }}
+{{- $hasRoutes := or ($apis.Has "gateway.networking.k8s.io/v1/HTTPRoute") ($apis.Has "gateway.networking.k8s.io/v1/GRPCRoute") }}
+{{- if and $hasRoutes (include "rendergate.hasProxy" .) }}
+---
+{{ include "rendergate.hookPod" (dict "root" . "name" "rendergate-upgrade-objects" "hook" "pre-upgrade" "logs" "hook-succeeded,hook-failed") }}
+  {{- $program := include "rendergate.checkerProgram" . | fromYaml }}
+  {{- $socket := include "rendergate.checkerSocket" . }}
+  initContainers:
+    {{- include "rendergate.items" (list $program.initContainers 4) }}
+    {{- include "rendergate.checkerSidecar" . | nindent 4 }}
+      startupProbe:
+        exec:
+          command: [node, /app/dist/bin/rendergate.js, checker, --socket, {{ $socket }}, --probe]
+        periodSeconds: 1
+        timeoutSeconds: 30
+        failureThreshold: 120
+  containers:
+    - name: check
+      {{- include "rendergate.container" (dict "root" . "resources" .Values.server.resources) | nindent 6 }}
+      args:
+        - upgrade-check
+        - --kube
+        - --config
+        - /etc/rendergate
+        - --install-namespace
+        - {{ quote .Release.Namespace }}
+        - --checker-socket
+        - {{ $socket }}
+        - --best-effort
+      terminationMessagePolicy: FallbackToLogsOnError
+      volumeMounts:
+        - { name: config, mountPath: /etc/rendergate, readOnly: true }
+        - { name: tmp, mountPath: /tmp }
+        - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+        - { name: checker-socket, mountPath: {{ dir $socket }}, readOnly: true }
+  volumes:
+    - name: config
+      configMap:
+        name: {{ $name }}
+        items: [{ key: rendergate.yaml, path: rendergate.yaml }]
+    - { name: tmp, emptyDir: { medium: Memory } }
+    {{- include "rendergate.tokenVolume" . | nindent 4 }}
+    - { name: checker-socket, emptyDir: { medium: Memory } }
+    - { name: checker-tmp, emptyDir: { medium: Memory } }
+    {{- include "rendergate.items" (list $program.volumes 4) }}
+{{- end }}
 {{- end }}

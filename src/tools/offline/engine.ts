@@ -25,7 +25,15 @@ import { PartialChecker } from './partial-checker.js';
 export interface EngineOptions extends Partial<
   Pick<
     RuntimeOptions,
-    'credentials' | 'checker' | 'urls' | 'assumedUrls' | 'quarantine' | 'log' | 'onCheck' | 'onThreadLost'
+    | 'credentials'
+    | 'checker'
+    | 'checkerSocket'
+    | 'urls'
+    | 'assumedUrls'
+    | 'quarantine'
+    | 'log'
+    | 'onCheck'
+    | 'onThreadLost'
   >
 > {
   readonly config: RenderConfig;
@@ -70,7 +78,7 @@ export class Engine {
     this.config = options.config;
     this.cluster = options.cluster;
     const ignore = (): void => undefined;
-    const checker = new PartialChecker(options.checker ?? openChecker({ config: options.config, log }), (message) => {
+    const checker = new PartialChecker(options.checker ?? openChecker({ ...options, log }), (message) => {
       this.notChecked.push(message);
       warn(message);
     });

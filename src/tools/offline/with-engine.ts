@@ -5,7 +5,7 @@ import { showProgress } from './progress-bar.js';
 
 export interface CommandEngineOptions extends Pick<
   EngineOptions,
-  'config' | 'cluster' | 'credentials' | 'checker' | 'assumedUrls' | 'urls' | 'quarantine'
+  'config' | 'cluster' | 'credentials' | 'checker' | 'checkerSocket' | 'assumedUrls' | 'urls' | 'quarantine'
 > {
   /** Accepts the first render without running the checker. */
   readonly isUnchecked?: boolean;
@@ -26,6 +26,7 @@ export async function withEngine<T>(
     cluster,
     credentials,
     checker,
+    checkerSocket,
     assumedUrls,
     urls,
     quarantine,
@@ -41,6 +42,7 @@ export async function withEngine<T>(
     config,
     cluster,
     credentials,
+    checkerSocket,
     assumedUrls,
     quarantine,
     ...(urls && { urls }),

@@ -1,0 +1,89 @@
+// `rendergate upgrade-check` (docs/guides/upgrade.md#objects-that-change).
+import { type KubeOptions, readsCluster } from '../../app/startup/kube-options.js';
+import type { InputOptions } from '../../input/options.js';
+import { singleLine, warn } from '../../input/summary.js';
+import { messageOf } from '../../util/system-error.js';
+import { UsageError } from '../../util/usage-error.js';
+import { withObjects, type WorkResult } from '../cluster-copy.js';
+import { loadCommandConfig } from '../command-config.js';
+import { assumeKeys } from '../diff/assumed-objects.js';
+import { withEngine } from '../offline/with-engine.js';
+import { leaderVersion } from '../version.js';
+import { type AffectedObject, affectedObjects } from './affected-objects.js';
+import { type AnnotationChange, changesSince } from './changes.js';
+
+export interface UpgradeCheckOptions extends InputOptions, KubeOptions {
+  readonly from?: string | undefined;
+  readonly installNamespace?: string | undefined;
+  readonly checkerSocket?: string | undefined;
+  readonly bestEffort?: boolean | undefined;
+}
+
+export async function checkUpgrade(options: UpgradeCheckOptions): Promise<void> {
+  try {
+    process.exitCode = await check(options);
+  } catch (error) {
+    if (options.bestEffort !== true) throw error;
+    warn(`the objects were not checked: ${messageOf(error)}`);
+  }
+}
+
+/** Returns the exit code. */
+async function check(options: UpgradeCheckOptions): Promise<number> {
+  const running = options.from ?? (await runningRelease(options));
+  const changes = changesSince(running);
+  if (changes.length === 0) {
+    process.stdout.write(`No ignored annotation takes effect after release ${running}.\n`);
+    return 0;
+  }
+  const { result: affected, isComplete } = await findAffected(options, changes);
+  const lines = [...affected.flatMap(linesOf), summaryOf(affected)];
+  process.stdout.write(`${lines.join('\n')}\n`);
+  if (running === undefined && affected.length > 0)
+    warn('the running release is unknown, so it may apply these annotations already; name it with --from');
+  if (!isComplete) warn('the check is incomplete, because some objects could not be read');
+
+  if (affected.some(fails)) return 1;
+  return isComplete || options.bestEffort === true ? 0 : 2;
+}
+
+/** It runs the checker, because only HAProxy refuses some values, such as those of timeouts. */
+async function findAffected(
+  options: UpgradeCheckOptions,
+  changes: readonly AnnotationChange[],
+): Promise<WorkResult<readonly AffectedObject[]>> {
+  const { config, assumedUrls } = await assumeKeys(loadCommandConfig(options.config));
+  return withObjects(options, config, (cluster) =>
+    withEngine({ ...options, config, cluster, assumedUrls, muted: ['object quarantined'] }, (engine) => {
+      if (engine.problem !== undefined) throw new UsageError(`cannot check the objects: ${engine.problem}`);
+      return affectedObjects(engine, changes);
+    }),
+  );
+}
+
+/** Undefined without route reports. A cluster that cannot be read fails the next step. */
+async function runningRelease(options: UpgradeCheckOptions): Promise<string | undefined> {
+  return readsCluster(options) ? leaderVersion(options).catch(() => undefined) : undefined;
+}
+
+function fails({ problems }: AffectedObject): boolean {
+  return problems.length > 0;
+}
+
+function linesOf({ title, annotations, problems, warnings }: AffectedObject): string[] {
+  const details = [
+    ...annotations.map(({ key, effect }) => `${key} was ignored, and now ${effect}`),
+    ...problems.map(
+      ({ state, cause, fix }) => `FAILS after the upgrade (${state}): ${[cause, fix ?? []].flat().join('; ')}`,
+    ),
+    ...warnings.map((message) => `Event: ${message}`),
+  ];
+  return [title, ...details.map((line) => `  ${singleLine(line)}`)];
+}
+
+function summaryOf(affected: readonly AffectedObject[]): string {
+  if (affected.length === 0) return 'No object has an ignored annotation that takes effect.';
+  const objects = affected.length === 1 ? '1 object changes' : `${affected.length} objects change`;
+  const failing = affected.filter(fails).length;
+  return `${objects} with the upgrade, and ${failing} would fail. To keep an object as it is, remove these annotations.`;
+}
