@@ -103,6 +103,7 @@ export function sitesOf(state: State, { external }: Fixtures): Site[] {
     { host: 'canary.shop.test', pods: pods['shop/next'] },
     { host: 'split.shop.test', pods: split(web, pods['shop/next'], state.canaryWeight) },
     { host: 'external.shop.test', pods: [external] },
+    { host: 'outside.shop.test', gatewayPort: 80, pods: [external] },
     { host: 'gw.shop.test', gatewayPort: 443, pods: web, certificates },
     { host: 'partners.shop.test', gatewayPort: 8443, pods: web, certificates, isRestricted: true },
     { host: 'blog.test', gatewayPort: 80, pods: split(pods['blog/v1'], pods['blog/v2'], state.weight) },
@@ -228,6 +229,7 @@ function shop(state: State, { keys, allowedClient }: Fixtures): object[] {
     site('shop/split-canary', 'split.shop.test', 'next', canary(state.canaryWeight)),
     site('shop/external', 'external.shop.test', 'web'),
     site('shop/external-canary', 'external.shop.test', 'external', canary(100)),
+    route('shop/outside', 'http', 'outside.shop.test', 'external'),
     route('shop/gw', 'shop', 'gw.shop.test', 'web'),
     route('shop/partners', 'partners', 'partners.shop.test', 'web'),
   ];

@@ -195,7 +195,7 @@ function edit({ world, random }: Context): Promise<void> {
 
 /** The first reload starts the interval for which the second one waits. */
 async function rollDuringPendingReload(context: Context): Promise<void> {
-  const focus = ['canary.shop.test', 'external.shop.test'];
+  const focus = ['canary.shop.test', 'external.shop.test', 'outside.shop.test'];
   await causeReload(context, { focus });
   await causeReload(context, { focus, roll: { 'shop/next': 1 + context.random.int(2), 'blog/v1': 1 } });
 }

@@ -29,7 +29,10 @@ const CHECK_BOUNDS = {
 
 const REVIEWED = /^(Ingress|Service|Gateway|HTTPRoute|ReferenceGrant)$/;
 
-const SETTINGS: Settings = { zoneAwareRouting: true };
+const SETTINGS: Settings = {
+  zoneAwareRouting: true,
+  destinations: { routeExternalNames: true, requireGrants: true, deniedNetworks: ['198.18.0.0/15'] },
+};
 
 export interface WorldOptions extends InstallationOptions {
   readonly listeners: number;
@@ -103,9 +106,8 @@ export class World {
     installation.store.put(...model.objectsOf(this.#state, this.#fixtures), ...this.#initialHostileObjects());
     await installation.start();
     traffic.checkGatewayService(installation);
-    const isResolved = async (): Promise<boolean> =>
-      (await traffic.get({ host: 'external.shop.test' })).body === external.name;
-    await installation.until('the first DNS answer', isResolved);
+    for (const target of [{ host: 'external.shop.test' }, { host: 'outside.shop.test', gatewayPort: 80 }])
+      await installation.until('the first DNS answer', async () => (await traffic.get(target)).body === external.name);
     this.#counters = await installation.settled();
     await this.#checkAll();
   }
