@@ -14,7 +14,8 @@ import { loadModule } from '../../scripts/generate/load-module.js';
 
 const { readFilters } = loadModule<typeof Policies>('policy/filters');
 const { bufferSettings } = loadModule<typeof Buffers>('common/buffers');
-const read = (rule: object, ref?: object, extraContext = {}) => readFilters({ extraContext }, rule, 'rule', ref, 'ref');
+const read = (rule: object, ref?: object, extraContext = {}) =>
+  readFilters({ extraContext }, undefined, rule, 'rule', ref, 'ref');
 const set = (headers: Record<string, unknown>): object => requestHeaders({ set: pairs(headers) });
 
 test.each<[string, object]>([
