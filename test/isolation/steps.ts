@@ -203,7 +203,7 @@ async function move(world: World, random: Random): Promise<void> {
 
 /** The first reload starts the interval for which the second one waits. */
 async function rollDuringPendingReload(context: Context): Promise<void> {
-  const focus = ['canary.shop.test', 'external.shop.test'];
+  const focus = ['canary.shop.test', 'external.shop.test', 'outside.shop.test'];
   await causeReload(context, { focus });
   await causeReload(context, { focus, roll: { 'shop/next': 1 + context.random.int(2), 'blog/v1': 1 } });
 }

@@ -29,6 +29,11 @@ const CHECK_BOUNDS = {
 
 const REVIEWED = /^(Ingress|Service|Gateway|HTTPRoute|ReferenceGrant)$/;
 
+const SETTINGS: Settings = {
+  zoneAwareRouting: true,
+  destinations: { routeExternalNames: true, requireGrants: true, deniedNetworks: ['198.18.0.0/15'] },
+};
+
 export interface WorldOptions extends InstallationOptions {
   readonly listeners: number;
   readonly hasSharedGateway: boolean;
@@ -80,7 +85,7 @@ export class World {
   ) {
     this.keys = options.keys;
     this.hasSharedGateway = options.hasSharedGateway;
-    this.#settings = { zoneAwareRouting: true, ...(options.hasSharedGateway && SHARED_GATEWAY_SETTING) };
+    this.#settings = { ...SETTINGS, ...(options.hasSharedGateway && SHARED_GATEWAY_SETTING) };
     this.installation = new Installation(options, network, RELOAD_INTERVAL_SECONDS);
     this.installation.configure(this.#settings);
     this.traffic = new Traffic(network, options.keys);
@@ -107,9 +112,8 @@ export class World {
     installation.store.put(...model.objectsOf(this.#state, this.#fixtures), ...this.#initialHostileObjects());
     await installation.start();
     traffic.checkGatewayService(installation);
-    const isResolved = async (): Promise<boolean> =>
-      (await traffic.get({ host: 'external.shop.test' })).body === external.name;
-    await installation.until('the first DNS answer', isResolved);
+    for (const target of [{ host: 'external.shop.test' }, { host: 'outside.shop.test', gatewayPort: 80 }])
+      await installation.until('the first DNS answer', async () => (await traffic.get(target)).body === external.name);
     this.#counters = await installation.settled();
     await this.#checkAll();
   }
