@@ -48,7 +48,8 @@ export function handoffOf(
 ): Handoff | undefined {
   if (own.route !== undefined && own.route.record.table === undefined) return undefined;
   const ofPath = pathType === 'exact' ? handoffAt(index, { entryPoint, host, path }) : undefined;
-  if (ofPath) return ofPath;
+  const isTie = own.route?.record.pathType === 'exact' && own.route.record.host === host;
+  if (ofPath && !isTie) return ofPath;
   for (const pattern of patternsOf(host)) {
     if (pattern === '*' ? own.route !== undefined : pattern === own.listener?.record.host) return undefined;
     const handoff = handoffAt(index, { entryPoint, host: pattern });

@@ -1,5 +1,6 @@
 import type { Answer, DeclaredRoute } from '../protocol/traffic.js';
 import { answerOf, answersAll, type Kinds, objectOf } from './answer.js';
+import { sharingOf } from './handoffs.js';
 import type { Listener, Route, Router } from './router.js';
 import { reversed, scan, type TrafficIndex } from './traffic-index.js';
 
@@ -22,7 +23,10 @@ function passesTlsThrough(index: TrafficIndex, { owner, record }: Listener): boo
 function describe(kinds: Kinds, router: Router, route: Route, host: string): DeclaredRoute {
   const { entryPoint, table } = route.record;
   const requests = { ...route.record, host };
-  const { listener, route: winner, handoff } = router.resolve(requests);
+  // Handoffs can bring a wildcard the hosts below it, even if the entry point that has the ports keeps the wildcard itself.
+  const getsHandoffs = (sharingOf(router.index, entryPoint)?.record.entryPoint ?? entryPoint) !== entryPoint;
+  const resolution = getsHandoffs && host.startsWith('*') ? router.resolveAt(requests) : router.resolve(requests);
+  const { listener, route: winner, handoff } = resolution;
   // Without a route, there would be no answer.
   const own = answerOf(kinds, router, requests, { listener, route }) as Answer;
   const failure = (table === listener?.record.table ? listener?.record.failure : undefined) ?? own.failure;

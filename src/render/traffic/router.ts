@@ -61,17 +61,18 @@ export class Router {
   /** The route that takes these requests, apart from those that a more specific route takes. */
   resolve(requests: Requests): Resolution {
     const main = sharingOf(this.index, requests.entryPoint)?.record.entryPoint;
-    if (main === undefined) return this.#resolveAt(requests);
+    if (main === undefined) return this.resolveAt(requests);
     const atMain = { ...requests, entryPoint: main };
-    const own = this.#resolveAt(atMain);
+    const own = this.resolveAt(atMain);
     const handoff = handoffOf(this.index, atMain, own);
     if (handoff === undefined) return own;
     // Without a scheme, it is unknown which entry point gets them.
     if (requests.entryPoint === main) return { listener: undefined, route: undefined, handoff };
-    return { ...this.#resolveAt(requests), handoff };
+    return { ...this.resolveAt(requests), handoff };
   }
 
-  #resolveAt(requests: Requests): Resolution {
+  /** The same, as if the entry point shared its ports with no other. */
+  resolveAt(requests: Requests): Resolution {
     const { entryPoint, host } = requests;
     this.spend(1);
     const listener = this.listener(entryPoint, host);
