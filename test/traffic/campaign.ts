@@ -171,7 +171,7 @@ class History {
       if (wrong !== undefined) return { property: 'sharing', evidence: { wrong, ...sample } };
       const { object } = sample.explained?.answer ?? {};
       if (object !== undefined)
-        this.tally.add(`shared ports: answers of ${object.name === 'solver' ? 'a solver ' : 'an '}${object.kind}`);
+        this.tally.add(`shared ports: ${object.kind}${object.name === 'solver' ? ' solver' : ''} answers`);
     }
     return undefined;
   }

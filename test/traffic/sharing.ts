@@ -1,5 +1,7 @@
 // The manual's rule for a host that both kinds name. It chooses between the answers that the same objects get from an install
 // without a shared Gateway, so it uses none of the code that divides the hosts.
+import type { V1Ingress } from '@kubernetes/client-node';
+import { refKey } from '../../src/render/protocol/keys.js';
 import { ViewTraffic } from '../../src/tools/explain/reported-traffic.js';
 import type { ExplainedEntryPoint } from '../../src/tools/explain/request.js';
 import { type View, viewOfEngine } from '../../src/tools/live/view.js';
@@ -7,11 +9,18 @@ import type { Engine } from '../../src/tools/offline/engine.js';
 import type { RouteRow } from '../../src/tools/routes/route-row.js';
 import { routeTable } from '../../src/tools/routes/route-table.js';
 import { explain } from './explained.js';
-import { CHALLENGE, PREFER_ROUTES, SHARED_GATEWAY } from './objects.js';
+import { CERTIFICATES, CHALLENGE, PREFER_ROUTES, SHARED_GATEWAY } from './objects.js';
 import type { Sample } from './properties.js';
 import { INGRESS, type TestRequest } from './requests.js';
 
 type Kind = 'Ingress' | 'Gateway';
+
+/** An Ingress, and a host that it names. */
+interface IngressName {
+  readonly namespace: string;
+  readonly name: string;
+  readonly host: string | undefined;
+}
 
 const GATEWAY_ENTRY_POINTS = [80, 443].map((port) => `Gateway ${SHARED_GATEWAY.join('/')} port ${port}`);
 
@@ -41,10 +50,11 @@ export class SeparateKinds {
       solverOf(ofIngress, ofGateway) ?? this.#kindOf(request.host) ?? (ofIngress?.answer ? 'Ingress' : 'Gateway');
     const alone = kind === 'Ingress' ? await this.#explain({ ...request, gateway: undefined }) : ofGateway;
 
-    if (alone?.answer !== undefined && alone.certificate !== undefined && explained?.certificate === undefined)
+    const works = alone?.answer !== undefined && alone.answer.failure === undefined;
+    if (works && isValidFor(alone.certificate, request.host) && explained?.certificate === undefined)
       return `the handshake fails, although the ${kind} has a certificate`;
-    if (request.port === 443 && alone?.certificate === undefined) {
-      // The other kind may have a certificate for the name, but must not get the request.
+    if (request.port === 443 && (alone?.certificate === undefined || explained?.certificate === undefined)) {
+      // A failed handshake hides the rule. The other kind may have a certificate for the name, but must not get the request.
       const isOtherKind =
         explained?.answer !== undefined && (explained.entryPoint === INGRESS) !== (kind === 'Ingress');
       return isOtherKind ? `the ${kind} has the host` : undefined;
@@ -60,18 +70,32 @@ export class SeparateKinds {
     const routeNames = rows.flatMap(({ entryPoint = '', match }) =>
       GATEWAY_ENTRY_POINTS.includes(entryPoint) ? (match?.host ?? []) : [],
     );
+    const ingressNames = [
+      ...rows.flatMap(({ entryPoint, match, object }) =>
+        entryPoint === INGRESS ? { ...object, host: match?.host } : [],
+      ),
+      ...this.#hostsWithoutPaths(),
+    ];
     const isKept = (name: string): boolean =>
-      rows
-        .filter(({ entryPoint, match }) => entryPoint === INGRESS && match?.host === name)
-        .some((row) => !routeNames.includes(name) || !this.#prefersRoutes(row));
+      ingressNames.some((one) => one.host === name && !(routeNames.includes(name) && this.#prefersRoutes(one)));
 
     if (isKept(host)) return 'Ingress';
     if (routeNames.includes(host)) return 'Gateway';
-    if (isKept(host.replace(/^[^.]+/, '*'))) return 'Ingress';
+    if (isKept(wildcardOf(host))) return 'Ingress';
     return routeNames.some((name) => name.startsWith('*.') && host.endsWith(name.slice(1))) ? 'Gateway' : undefined;
   }
 
-  #prefersRoutes({ object: { namespace, name } }: RouteRow): boolean {
+  /** A rule without paths names its host too, but has no row. */
+  #hostsWithoutPaths(): IngressName[] {
+    return this.engine.cluster.objectsOf('ingresses').flatMap(({ namespace, name, text = '' }) => {
+      const { metadata, spec } = JSON.parse(text) as V1Ingress;
+      const isQuarantined = this.#traffic.objects.get(refKey({ alias: 'ingresses', namespace, name }))?.quarantine;
+      if (isQuarantined || metadata?.annotations?.['rendergate.dev/canary'] !== undefined) return [];
+      return (spec?.rules ?? []).flatMap(({ host, http }) => (http ? [] : { namespace, name, host }));
+    });
+  }
+
+  #prefersRoutes({ namespace, name }: IngressName): boolean {
     return this.engine.cluster.get({ alias: 'ingresses', namespace, name })?.text?.includes(PREFER_ROUTES) === true;
   }
 
@@ -87,6 +111,16 @@ function solverOf(
 ): Kind | undefined {
   if (ofIngress?.answer !== undefined && isChallenge(ofIngress.answer.match)) return 'Ingress';
   return ofGateway?.answer !== undefined && isChallenge(ofGateway.answer.match) ? 'Gateway' : undefined;
+}
+
+/** A Gateway with ports of its own also presents a certificate for other names, which no client accepts. */
+function isValidFor(secret: string | undefined, host: string): boolean {
+  const [, names = []] = Object.entries(CERTIFICATES).find(([name]) => secret?.endsWith(`/${name}`)) ?? [];
+  return names.includes(host) || names.includes(wildcardOf(host));
+}
+
+function wildcardOf(host: string): string {
+  return host.replace(/^[^.]+/, '*');
 }
 
 function isChallenge({ path, pathType }: NonNullable<RouteRow['match']>): boolean {

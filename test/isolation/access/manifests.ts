@@ -67,7 +67,7 @@ export function manifestsOf(state: State, fixtures: Fixtures): object[] {
   return [
     ...([0, 1, OUTSIDER] as const).flatMap((tenant) => tenantObjects(state, tenant, fixtures)),
     gatewayObject(state),
-    ...(state.settings.hasSharedGateway ? [sharedListenerSet(state)] : []),
+    ...(state.settings.hasSharedGateway ? [sharedListenerSet(state, 0), sharedListenerSet(state, OUTSIDER)] : []),
     ...state.routes.flatMap((route) => [
       ...serviceObjects(state, route, fixtures),
       ...routeObjects(state, route, fixtures),
@@ -142,25 +142,25 @@ export function sharedGatewayObjects({ pod }: AccessKeys): object[] {
   ];
 }
 
-/** Gives the shared Gateway the certificates of the first tenant. */
-function sharedListenerSet(state: State): object {
-  const tls = { certificateRefs: secretsOf(state, 0).map((name) => ({ name })) };
-  const listeners = Object.entries({ host: hostOf(state), alias: aliasOf(state) }).map(([name, hostname]) => ({
-    ...{ name, hostname, port: LISTENERS.https, protocol: 'HTTPS' },
+/** Gives the shared Gateway the certificates of the first tenant for its names, and the outsider's for the wildcard. */
+function sharedListenerSet(state: State, tenant: TenantIndex): object {
+  const tls = { certificateRefs: secretsOf(state, tenant).map((name) => ({ name })) };
+  const hostnames = tenant === OUTSIDER ? [wildcardOf(state)] : [hostOf(state), aliasOf(state)];
+  const listeners = hostnames.map((hostname, at) => ({
+    ...{ name: `https-${at}`, hostname, port: LISTENERS.https, protocol: 'HTTPS' },
     ...{ tls, allowedRoutes: FROM_ALL },
   }));
   return {
     apiVersion: `${GATEWAY_GROUP}/v1`,
     kind: 'ListenerSet',
-    metadata: { namespace: namespaceOf(state, 0), name: SHARED_SET, generation: 1 },
+    metadata: { namespace: namespaceOf(state, tenant), name: SHARED_SET, generation: 1 },
     spec: { parentRef: SHARED_GATEWAY, listeners },
   };
 }
 
 function sharedParentsOf(state: State, route: Route): object[] {
-  if (!isShared(state, route)) return [];
-  const set = { kind: 'ListenerSet', namespace: namespaceOf(state, 0), name: SHARED_SET };
-  return route.tenant === OUTSIDER ? [SHARED_GATEWAY] : [SHARED_GATEWAY, set];
+  const namespace = namespaceOf(state, route.tenant === OUTSIDER ? OUTSIDER : 0);
+  return isShared(state, route) ? [SHARED_GATEWAY, { kind: 'ListenerSet', namespace, name: SHARED_SET }] : [];
 }
 
 /** No controller's policy can name an Ingress, but Istio's can name its Service. */
