@@ -46,8 +46,7 @@ export class SeparateKinds {
     // The rules of an Ingress do not depend on the scheme, so a missing certificate need not hide them.
     const ofIngress = await this.#explain({ ...request, gateway: undefined, port: 80 });
     const ofGateway = await this.#explain({ ...request, gateway: SHARED_GATEWAY });
-    const kind =
-      solverOf(ofIngress, ofGateway) ?? this.#kindOf(request.host) ?? (ofIngress?.answer ? 'Ingress' : 'Gateway');
+    const kind = this.#solverOf(request) ?? this.#kindOf(request.host) ?? (ofIngress?.answer ? 'Ingress' : 'Gateway');
     const alone = kind === 'Ingress' ? await this.#explain({ ...request, gateway: undefined }) : ofGateway;
 
     const works = alone?.answer !== undefined && alone.answer.failure === undefined;
@@ -64,6 +63,15 @@ export class SeparateKinds {
       : `the ${kind} has the host, and answers with ${ruleOf(alone)}`;
   }
 
+  /** A solver gets its challenge whichever kind has the host, and that of an Ingress wins a tie. */
+  #solverOf({ host, path }: TestRequest): Kind | undefined {
+    const entryPoints = this.rows
+      .filter(({ match }) => path === CHALLENGE && match?.host === host && isChallenge(match))
+      .map(({ entryPoint = '' }) => entryPoint);
+    if (entryPoints.includes(INGRESS)) return 'Ingress';
+    return entryPoints.some((one) => GATEWAY_ENTRY_POINTS.includes(one)) ? 'Gateway' : undefined;
+  }
+
   /** Undefined if neither kind names the host. */
   #kindOf(host: string): Kind | undefined {
     const rows = this.rows.filter(({ match }) => match !== undefined && !isChallenge(match));
@@ -74,7 +82,7 @@ export class SeparateKinds {
       ...rows.flatMap(({ entryPoint, match, object }) =>
         entryPoint === INGRESS ? { ...object, host: match?.host } : [],
       ),
-      ...this.#hostsWithoutPaths(),
+      ...this.#namesWithoutRows(),
     ];
     const isKept = (name: string): boolean =>
       ingressNames.some((one) => one.host === name && !(routeNames.includes(name) && this.#prefersRoutes(one)));
@@ -85,13 +93,16 @@ export class SeparateKinds {
     return routeNames.some((name) => name.startsWith('*.') && host.endsWith(name.slice(1))) ? 'Gateway' : undefined;
   }
 
-  /** A rule without paths names its host too, but has no row. */
-  #hostsWithoutPaths(): IngressName[] {
+  /** A rule without paths has no row, and neither has an alias that is the host of another Ingress. */
+  #namesWithoutRows(): IngressName[] {
     return this.engine.cluster.objectsOf('ingresses').flatMap(({ namespace, name, text = '' }) => {
       const { metadata, spec } = JSON.parse(text) as V1Ingress;
       const isQuarantined = this.#traffic.objects.get(refKey({ alias: 'ingresses', namespace, name }))?.quarantine;
       if (isQuarantined || metadata?.annotations?.['rendergate.dev/canary'] !== undefined) return [];
-      return (spec?.rules ?? []).flatMap(({ host, http }) => (http ? [] : { namespace, name, host }));
+      const rules = spec?.rules ?? [];
+      const alias = rules.some(({ host }) => host) ? metadata?.annotations?.['rendergate.dev/server-alias'] : undefined;
+      const hosts = rules.filter(({ http }) => http === undefined).map(({ host }) => host);
+      return [...hosts, alias].map((host) => ({ namespace, name, host }));
     });
   }
 
@@ -102,15 +113,6 @@ export class SeparateKinds {
   async #explain(request: TestRequest): Promise<ExplainedEntryPoint | undefined> {
     return (await explain(this.view, this.#traffic, { ...request, isShared: false }))[0];
   }
-}
-
-/** A solver gets its challenge whichever kind has the host, and that of an Ingress wins a tie. */
-function solverOf(
-  ofIngress: ExplainedEntryPoint | undefined,
-  ofGateway: ExplainedEntryPoint | undefined,
-): Kind | undefined {
-  if (ofIngress?.answer !== undefined && isChallenge(ofIngress.answer.match)) return 'Ingress';
-  return ofGateway?.answer !== undefined && isChallenge(ofGateway.answer.match) ? 'Gateway' : undefined;
 }
 
 /** A Gateway with ports of its own also presents a certificate for other names, which no client accepts. */
