@@ -47,14 +47,14 @@ scenario('helm install with only the image set', (step) => {
   let address: string;
 
   step('names the missing CRDs of a shared Gateway', async (cluster) => {
+    await cluster.kubectl(['create', 'namespace', 'shop']);
+    beforeInstall = await inventory(cluster);
     const install = cluster.helm(['install', ...RENDERGATE, SHARED_GATEWAY, '--create-namespace']);
 
     await expect(install).rejects.toThrow('sharedGateway.create needs the Gateway API CRDs');
   });
 
   step('blocks no writes while its image cannot be pulled', async (cluster) => {
-    await cluster.kubectl(['create', 'namespace', 'shop']);
-    beforeInstall = await inventory(cluster);
     await cluster.helm(['install', ...RENDERGATE, '--create-namespace']);
     await cluster.eventually(async () => {
       expect(await cluster.kubectl(['get', 'pods', '-n', 'rendergate'])).toContain('ErrImagePull');
