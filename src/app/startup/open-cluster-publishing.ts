@@ -38,7 +38,7 @@ export async function openClusterPublishing(
 
   const stream: StreamServer = new StreamServer({
     publication: () => publisher.announcement,
-    part: (digest) => publisher.part(digest),
+    part: (digest, bases) => publisher.part(digest, bases),
     endpoints: () => iteration()?.liveEndpoints,
     onReport: () => changed.notify(),
     onLeft: onFollowers,

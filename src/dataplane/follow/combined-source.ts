@@ -1,9 +1,11 @@
 import { firstOf } from '../../util/limited-signal.js';
-import { type OccurrenceIndex, unpackPart } from '../publish/published-occurrence.js';
+import { type OccurrenceIndex, PART_BYTES, unpackedPart, unpackPart } from '../publish/published-occurrence.js';
+import { isDelta, withDelta } from '../stream/delta.js';
 import { PART_PATH } from '../stream/messages.js';
 import type { StreamClient } from '../stream/stream-client.js';
 import type { LocalCopy } from './local-copy.js';
 import type { OccurrenceSource } from './occurrence-follower.js';
+import { basesOf } from './part-bases.js';
 import type { PublicationOrder } from './publication-order.js';
 import type { SecretSource } from './secret-source.js';
 
@@ -21,12 +23,15 @@ const CONNECT_MS = 2_000;
 /** The newest occurrence of the stream, the Secrets and the local copy. A part can come from any, since its digest names it. */
 export class CombinedSource implements OccurrenceSource {
   #restored: OccurrenceIndex | undefined;
+  /** The last index whose parts are all in the local copy. */
+  #copied: OccurrenceIndex | undefined;
   #waitsUntil = performance.now() + CONNECT_MS;
   /** Ends the requests to the API server when a leader connects. They may hang, and would hold up the stream. */
   #withoutLeader: AbortController | undefined;
 
   constructor(private readonly options: CombinedSourceOptions) {
     this.#restored = options.copy?.readIndex();
+    this.#copied = this.#restored;
   }
 
   get problem(): string | undefined {
@@ -48,7 +53,7 @@ export class CombinedSource implements OccurrenceSource {
     return order.choose([...streamed, stored, this.#restored].filter((index) => index !== undefined));
   }
 
-  async part(digest: string, signal: AbortSignal): Promise<Buffer> {
+  async part(digest: string, signal: AbortSignal, index: OccurrenceIndex): Promise<Buffer> {
     const { copy } = this.options;
     const kept = this.#restored && copy?.readPart(digest);
     const restored = kept && (await unpackPart(kept, digest).catch(() => undefined));
@@ -56,21 +61,40 @@ export class CombinedSource implements OccurrenceSource {
     // A copy that lacks a part must not keep this proxy from the Secrets.
     if (this.#restored?.parts.includes(digest) === true) this.#restored = undefined;
 
-    const packed = await this.#fetch(digest, signal);
-    const part = await unpackPart(packed, digest);
-    copy?.savePart(digest, packed);
-    return part;
+    const previous = this.#copied?.parts ?? [];
+    const bases = basesOf(previous, index.parts, index.parts.indexOf(digest));
+    const body = await this.#fetch(digest, signal, bases);
+    const verified = (packed: Buffer): Promise<Buffer> => this.#verifyAndSave(digest, packed);
+    if (bases.length === 0) return verified(body);
+    // Whether the delta or the local copy is at fault, the whole part helps.
+    return this.#withBases(body, bases)
+      .then(verified)
+      .catch(async () => verified(await this.#fetch(digest, signal)));
   }
 
   received(index: OccurrenceIndex, signal: AbortSignal): Promise<void> {
     const { copy, order, onReceived } = this.options;
     this.#restored = undefined;
     copy?.saveIndex(index);
+    this.#copied = copy && index;
     order.received(index);
     return onReceived(index, signal);
   }
 
-  async #fetch(digest: string, signal: AbortSignal): Promise<Buffer> {
+  async #verifyAndSave(digest: string, packed: Buffer): Promise<Buffer> {
+    const part = await unpackPart(packed, digest);
+    this.options.copy?.savePart(digest, packed);
+    return part;
+  }
+
+  /** A leader that no longer has the bases sends the packed part. */
+  async #withBases(body: Buffer, bases: readonly string[]): Promise<Buffer> {
+    if (!isDelta(body)) return body;
+    const parts = bases.map((base) => unpackedPart(this.options.copy?.readPart(base) ?? Buffer.alloc(0)));
+    return withDelta(Buffer.concat(await Promise.all(parts)), body, PART_BYTES.most);
+  }
+
+  async #fetch(digest: string, signal: AbortSignal, bases: readonly string[] = []): Promise<Buffer> {
     const { stream, secrets } = this.options;
     if (stream.pool.leaders.length === 0) {
       const request = firstOf(signal, (this.#withoutLeader ??= new AbortController()).signal);
@@ -82,7 +106,8 @@ export class CombinedSource implements OccurrenceSource {
         request.lift();
       }
     }
-    const requests = stream.pool.leaders.map((leader) => leader.get(PART_PATH + digest));
+    const query = bases.length === 0 ? '' : `?base=${bases.join('&base=')}`;
+    const requests = stream.pool.leaders.map((leader) => leader.get(PART_PATH + digest + query));
     return Promise.any(requests).catch((error: AggregateError) => Promise.reject(error.errors[0] as Error));
   }
 }

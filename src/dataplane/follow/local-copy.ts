@@ -11,7 +11,7 @@ const ACCESS = 'stream.json';
 
 /**
  * What a follower has received, kept in OUTPUT/.received for its next start. It then needs no API server to connect, and
- * does not return to Secrets that are behind. A file that is missing or damaged is fetched again.
+ * does not return to Secrets that are behind. Deltas are applied to these parts. A file that is missing or damaged is fetched again.
  */
 export class LocalCopy {
   readonly #directory: string;
@@ -44,8 +44,9 @@ export class LocalCopy {
     this.#attempt(() => this.#write(ACCESS, JSON.stringify(access)));
   }
 
-  savePart(digest: string, packed: Buffer): void {
-    this.#attempt(() => this.#write(digest, packed));
+  /** It need not be packed. */
+  savePart(digest: string, part: Buffer): void {
+    this.#attempt(() => this.#write(digest, part));
   }
 
   /** Also removes the parts of other occurrences. */

@@ -31,12 +31,12 @@ export class OccurrenceDecoder {
   #groups: Groups = new Map();
   #version: string | undefined;
 
-  constructor(private readonly fetch: (digest: string) => Promise<Buffer>) {}
+  constructor(private readonly fetch: (digest: string, index: OccurrenceIndex) => Promise<Buffer>) {}
 
   async decode(index: OccurrenceIndex): Promise<Publication> {
     if (!index.aligned) return this.#decodeUnaligned(index);
     this.#unalignedParts.clear();
-    const parts = await cached(this.#parts, index, async (digest) => decodePart(await this.fetch(digest)));
+    const parts = await cached(this.#parts, index, async (digest) => decodePart(await this.fetch(digest, index)));
     const groups = groupsOf(index, parts);
     const [added, dropped] = [filesOnlyIn(groups, this.#groups), filesOnlyIn(this.#groups, groups)];
     this.#assertDistinct(added, dropped);
@@ -68,7 +68,7 @@ export class OccurrenceDecoder {
   }
 
   async #decodeUnaligned(index: OccurrenceIndex): Promise<Publication> {
-    const parts = await cached(this.#unalignedParts, index, this.fetch);
+    const parts = await cached(this.#unalignedParts, index, (digest) => this.fetch(digest, index));
     const files = parseFiles(Buffer.concat(parts).toString('utf8'));
     this.#reset();
     return publicationOf(files);

@@ -13,8 +13,8 @@ import { type ConfirmedPods, releaseSuffix, withConfirmedPods } from './without-
 export interface OccurrenceSource {
   /** The occurrence to run. It is the same object for as long as it does not change. */
   newest(): OccurrenceIndex | undefined;
-  /** Rejects unless the part has this digest. */
-  part(digest: string, signal: AbortSignal): Promise<Buffer>;
+  /** Rejects unless the part has this digest. `index` is the one that lists it. */
+  part(digest: string, signal: AbortSignal, index: OccurrenceIndex): Promise<Buffer>;
   /** All parts of this occurrence have arrived. It is applied when this has resolved. */
   received?(index: OccurrenceIndex, signal: AbortSignal): Promise<void>;
   readonly problem: string | undefined;
@@ -41,7 +41,9 @@ interface Applied {
 
 /** Applies only complete occurrences, verified by digest. While the newest cannot be fetched, the last one stays in use. */
 export class OccurrenceFollower {
-  readonly #decoder = new OccurrenceDecoder((digest) => this.options.source.part(digest, this.#closing.signal));
+  readonly #decoder = new OccurrenceDecoder((digest, index) =>
+    this.options.source.part(digest, this.#closing.signal, index),
+  );
   #received: { readonly index: OccurrenceIndex; readonly publication: Publication } | undefined;
   #applied: Applied | undefined;
   /** False after a write that failed, which may have switched the directory. */

@@ -1,13 +1,13 @@
 import { setLast } from '../../util/set-last.js';
 import type { ServerState, Withdrawal } from '../stream/messages.js';
 import type { StreamServer } from '../stream/stream-server.js';
-import type { DurableCopy, PackedOccurrence, PackedPart } from './durable-copy.js';
-import { digestWithoutPods } from './endpoint-churn.js';
+import type { DurableCopy, EncodedPublication } from './durable-copy.js';
 import type { Confirmation } from './heartbeat.js';
 import { OccurrenceEncoder } from './occurrence-encoder.js';
 import type { Publication } from './publication.js';
 import type { PublishTarget } from './publish-targets.js';
-import { indexText, type OccurrenceIndex, packPart } from './published-occurrence.js';
+import { indexText, type OccurrenceIndex } from './published-occurrence.js';
+import { PublishedPart } from './published-part.js';
 
 export interface ClusterPublisherOptions {
   readonly stream: Pick<StreamServer, 'announce' | 'hasFollowers'>;
@@ -20,15 +20,17 @@ export interface ClusterPublisherOptions {
   readonly withdrawals: () => readonly Withdrawal[] | undefined;
 }
 
-/** Replaced parts stay up to this size, for followers that are still fetching an earlier publication. */
+/** Replaced parts stay up to this size, for followers that have or still fetch an earlier publication. */
 const REPLACED_BYTES = 4 * 1024 * 1024;
+/** Beyond this, the new parts of a publication are packed at once. Followers will need them whole. */
+const UNPACKED_BYTES = 4 * 1024 * 1024;
 
 /** Publishes for HAProxies in other Pods: over the stream at once, and then to the Secrets. */
 export class ClusterPublisher implements PublishTarget {
   readonly #encoder = new OccurrenceEncoder();
   /** Oldest first. */
-  readonly #replaced = new Map<string, Buffer>();
-  #newest: PackedOccurrence | undefined;
+  readonly #replaced = new Map<string, PublishedPart>();
+  #newest: EncodedPublication | undefined;
   #sequence = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -59,20 +61,23 @@ export class ClusterPublisher implements PublishTarget {
     return { digest: stored.index.digest, ageMs: Math.max(ageMs, replacedMs) };
   }
 
-  part(digest: string): Buffer | undefined {
-    return this.#newest?.parts.get(digest)?.packed ?? this.#replaced.get(digest);
+  /** The packed part or, if the follower has `bases` and they are still known here, a delta from those. */
+  async part(digest: string, bases: readonly string[] = []): Promise<Buffer | undefined> {
+    const find = (one: string): PublishedPart | undefined => this.#newest?.parts.get(one) ?? this.#replaced.get(one);
+    const known = bases.flatMap((base) => find(base) ?? []);
+    return known.length > 0 && known.length === bases.length ? find(digest)?.from(known) : find(digest)?.packed();
   }
 
   /** While no follower is connected, nothing is published until the Secrets are written, so it waits for that. */
   async publish(publication: Publication, occurrence: string, term = new AbortController().signal): Promise<void> {
     const { stream, durable } = this.options;
-    const packing = this.#queue.then(() => this.#pack(publication, occurrence, term));
-    this.#queue = packing.catch(() => undefined);
-    const packed = await packing;
-    this.#replaceWith(packed);
+    const encoding = this.#queue.then(() => this.#encode(publication, occurrence, term));
+    this.#queue = encoding.catch(() => undefined);
+    const encoded = await encoding;
+    this.#replaceWith(encoded);
     stream.announce();
-    if (stream.hasFollowers) durable.writeInBackground(packed);
-    else await durable.writeNow(packed);
+    if (stream.hasFollowers) durable.writeInBackground(encoded);
+    else await durable.writeNow(encoded);
   }
 
   announce(): void {
@@ -83,11 +88,15 @@ export class ClusterPublisher implements PublishTarget {
     return this.options.durable.isIntact(signal);
   }
 
-  async #pack(publication: Publication, occurrence: string, term: AbortSignal): Promise<PackedOccurrence> {
+  async #encode(publication: Publication, occurrence: string, term: AbortSignal): Promise<EncodedPublication> {
     const encoded = await this.#encoder.encode(publication, occurrence);
-    const parts = new Map<string, PackedPart>();
+    const parts = new Map<string, PublishedPart>();
+    let room = UNPACKED_BYTES;
     for (const [digest, read] of encoded.parts) {
-      parts.set(digest, this.#newest?.parts.get(digest) ?? (await packed(await read())));
+      const known = this.#newest?.parts.get(digest);
+      const part = known ?? new PublishedPart(digest, await read());
+      parts.set(digest, part);
+      if (known === undefined && (room -= part.size) < 0) await part.packed();
     }
     const termNumber = this.options.termNumber();
     if (termNumber === undefined || term.aborted) throw new Error('this replica no longer leads');
@@ -95,24 +104,18 @@ export class ClusterPublisher implements PublishTarget {
     return { index: { ...encoded.index, position }, parts, term };
   }
 
-  #replaceWith(next: PackedOccurrence): void {
+  #replaceWith(next: EncodedPublication): void {
     const previous = this.#newest;
     this.#newest = next;
     if (previous === undefined) return;
     previous.replacedAt = performance.now();
-    for (const [digest, { packed }] of previous.parts) {
-      if (!next.parts.has(digest)) setLast(this.#replaced, digest, packed);
+    for (const [digest, part] of previous.parts) {
+      if (!next.parts.has(digest)) setLast(this.#replaced, digest, part);
     }
     let bytes = 0;
-    for (const [digest, packed] of [...this.#replaced].reverse()) {
-      bytes += packed.length;
+    for (const [digest, { size }] of [...this.#replaced].reverse()) {
+      bytes += size;
       if (bytes > REPLACED_BYTES) this.#replaced.delete(digest);
     }
   }
-}
-
-/** The thread pool compresses while this thread hashes. */
-async function packed(part: Buffer): Promise<PackedPart> {
-  const packing = packPart(part);
-  return { digestWithoutPods: digestWithoutPods(part), packed: await packing };
 }

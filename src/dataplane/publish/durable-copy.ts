@@ -3,17 +3,13 @@ import { Backoff } from '../../util/backoff.js';
 import { messageOf } from '../../util/system-error.js';
 import { MAX_CHURN_DELAY_MS } from './endpoint-churn.js';
 import type { OccurrenceIndex } from './published-occurrence.js';
+import type { PublishedPart } from './published-part.js';
 import type { SecretPublisher } from './secret-publisher.js';
 
-export interface PackedPart {
-  readonly packed: Buffer;
-  readonly digestWithoutPods: string;
-}
-
-export interface PackedOccurrence {
+export interface EncodedPublication {
   readonly index: OccurrenceIndex;
   /** By digest, in the order of the index. */
-  readonly parts: ReadonlyMap<string, PackedPart>;
+  readonly parts: ReadonlyMap<string, PublishedPart>;
   /** The term in which it was published. */
   readonly term: AbortSignal;
   /** When a newer one was published. */
@@ -29,13 +25,15 @@ export interface DurableCopyOptions {
 
 /** Changed Pods wait this long for each part that they touch, so a larger write is made less often. */
 const DELAY_PER_PART_MS = 60_000;
+/** While all proxies are connected, they get a change before it is packed, which would take their CPU. */
+const HEAD_START_MS = 100;
 
 /** Keeps the published Secrets at the newest publication, without making the stream wait for the API server. */
 export class DurableCopy {
   /** Why the last write in the background failed. */
   #problem: string | undefined;
-  #wanted: PackedOccurrence | undefined;
-  #stored: PackedOccurrence | undefined;
+  #wanted: EncodedPublication | undefined;
+  #stored: EncodedPublication | undefined;
   #isWriting = false;
   #retryAt = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -44,7 +42,7 @@ export class DurableCopy {
   constructor(private readonly options: DurableCopyOptions) {}
 
   /** What this term has written last. */
-  get stored(): PackedOccurrence | undefined {
+  get stored(): EncodedPublication | undefined {
     return this.#stored?.term.aborted === false ? this.#stored : undefined;
   }
 
@@ -53,14 +51,14 @@ export class DurableCopy {
   }
 
   /** Rejects if the write fails, and leaves the retry to the caller. */
-  writeNow(occurrence: PackedOccurrence): Promise<void> {
+  writeNow(occurrence: EncodedPublication): Promise<void> {
     this.#wanted = undefined;
     this.schedule();
     return this.#write(occurrence);
   }
 
   /** Retries until it or a newer one is written, or its term ends. */
-  writeInBackground(occurrence: PackedOccurrence): void {
+  writeInBackground(occurrence: EncodedPublication): void {
     this.#wanted = occurrence;
     this.schedule();
   }
@@ -69,6 +67,11 @@ export class DurableCopy {
     clearTimeout(this.#timer);
     const wanted = this.#wanted;
     if (wanted === undefined || wanted === this.#stored || this.#isWriting) return;
+    const headStartMs = (this.stored?.replacedAt ?? -Infinity) + HEAD_START_MS - performance.now();
+    if (headStartMs > 0 && this.options.areAllConnected()) {
+      this.#timer = setTimeout(() => this.schedule(), headStartMs).unref();
+      return;
+    }
     const waitMs = Math.max(this.#dueAt(wanted), this.#retryAt) - performance.now();
     this.#timer = setTimeout(() => void this.#attempt(wanted), Math.max(0, waitMs)).unref();
   }
@@ -83,14 +86,14 @@ export class DurableCopy {
     return false;
   }
 
-  #dueAt(wanted: PackedOccurrence): number {
+  #dueAt(wanted: EncodedPublication): number {
     const { stored } = this;
     if (stored === undefined || outlineOf(stored) !== outlineOf(wanted) || !this.options.areAllConnected()) return 0;
     const changedParts = wanted.index.parts.filter((digest) => !stored.parts.has(digest)).length;
     return (stored.replacedAt ?? 0) + Math.min(Math.max(1, changedParts) * DELAY_PER_PART_MS, MAX_CHURN_DELAY_MS);
   }
 
-  async #attempt(occurrence: PackedOccurrence): Promise<void> {
+  async #attempt(occurrence: EncodedPublication): Promise<void> {
     if (occurrence.term.aborted) return;
     this.#isWriting = true;
     try {
@@ -102,9 +105,9 @@ export class DurableCopy {
     this.schedule();
   }
 
-  async #write(occurrence: PackedOccurrence): Promise<void> {
+  async #write(occurrence: EncodedPublication): Promise<void> {
     const { index, parts, term } = occurrence;
-    const readers = new Map([...parts].map(([digest, { packed }]) => [digest, () => Promise.resolve(packed)]));
+    const readers = new Map([...parts].map(([digest, part]) => [digest, () => part.packed()]));
     await this.options.secrets.store(index, readers, term);
     if (this.#problem !== undefined) this.options.log.info('the published Secrets are written again');
     this.#stored = occurrence;
@@ -123,6 +126,6 @@ export class DurableCopy {
   }
 }
 
-function outlineOf({ parts }: PackedOccurrence): string {
+function outlineOf({ parts }: EncodedPublication): string {
   return [...parts.values()].map(({ digestWithoutPods }) => digestWithoutPods).join();
 }

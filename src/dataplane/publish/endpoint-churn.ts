@@ -7,10 +7,13 @@ export const MAX_CHURN_DELAY_MS = 300_000;
 /**
  * A digest of a part without its Pods' addresses. If two publications agree in these, only Pods have changed. Whatever
  * the pattern does not know, such as a Service's first Pod or the lines of other templates, counts as another change.
+ * @param digest That of the whole part, if it is known.
  */
-export function digestWithoutPods(part: Buffer): string {
+export function digestWithoutPods(part: Buffer, digest?: string): string {
   const strip = (_lines: string, comment = '', pods = '', lastResort = ''): string =>
     // Without a cluster IP, the last resort repeats a Pod.
     pods.includes(` ${lastResort}`) ? comment : `${comment} ${lastResort}`;
-  return hash('sha256', part.toString('latin1').replace(POD_LINES_IN_JSON, strip));
+  const text = part.toString('latin1');
+  const stripped = text.replace(POD_LINES_IN_JSON, strip);
+  return digest !== undefined && stripped === text ? digest : hash('sha256', Buffer.from(stripped, 'latin1'));
 }

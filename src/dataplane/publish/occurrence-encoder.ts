@@ -39,6 +39,8 @@ interface Slice {
 
 /** Leaves room for a file name and punctuation. */
 const MAX_BYTES = PART_BYTES.most - 16 * 1024;
+/** The parts that are hashed are kept for their readers up to this size, so that a small change is serialized once. */
+const KEPT_BYTES = 4 * 1024 * 1024;
 /** A text up to this length always fits into one part. */
 const SMALL_LENGTH = MAX_BYTES / MAX_JSON_BYTES;
 
@@ -58,19 +60,30 @@ export class OccurrenceEncoder {
     const largeTexts = await this.#update(publication);
     const groups = new Map<string, Group & { readonly parts: readonly Part[] }>();
     const readers: [string, () => Promise<Buffer>][] = [];
+    const serialized = new Map<string, Buffer>();
+    let room = KEPT_BYTES;
+    const digestOf = (json: string): string => {
+      const bytes = Buffer.from(json);
+      const digest = hash('sha256', bytes);
+      room -= bytes.length;
+      if (room >= 0) serialized.set(digest, bytes);
+      return digest;
+    };
     for (const group of groupsOf(this.#sorted)) {
       const [{ name, bytes }] = group.entries;
       const before = this.#groups.get(name);
       let parts: readonly Part[];
       if (before !== undefined && isSameGroup(before, group)) parts = before.parts;
-      else if (bytes < Infinity) parts = [{ digest: hash('sha256', await groupJson(group, publication)) }];
+      else if (bytes < Infinity) parts = [{ digest: digestOf(await groupJson(group, publication)) }];
       else {
         const text = largeTexts.get(name) ?? (await publication.texts([name])).flat().join('');
-        parts = await sliceFile(group, text, before?.parts ?? []);
+        parts = await sliceFile(group, text, before?.parts ?? [], digestOf);
       }
       groups.set(name, { ...group, parts });
-      for (const { digest, slice } of parts)
-        readers.push([digest, async () => Buffer.from(slice ? sliceJson(slice) : await groupJson(group, publication))]);
+      for (const { digest, slice } of parts) {
+        const serialize = async (): Promise<string> => (slice ? sliceJson(slice) : groupJson(group, publication));
+        readers.push([digest, async () => serialized.get(digest) ?? Buffer.from(await serialize())]);
+      }
     }
     this.#groups = groups;
     if (readers.length === 0) readers.push([hash('sha256', '[]'), () => Promise.resolve(Buffer.from('[]'))]);
@@ -141,7 +154,12 @@ function isSameGroup(a: Group, b: Group): boolean {
 }
 
 /** Finds unchanged slices by string comparison, which is much faster than scanning and hashing them. */
-async function sliceFile({ entries, open, close }: Group, text: string, before: readonly Part[]): Promise<Part[]> {
+async function sliceFile(
+  { entries, open, close }: Group,
+  text: string,
+  before: readonly Part[],
+  digestOf: (json: string) => string,
+): Promise<Part[]> {
   const [{ name, sensitive }] = entries;
   const sliceAt = (from: number, end: number): Slice => ({
     head: from === 0 ? `${open}{"name":${JSON.stringify(name)},"text":"` : '',
@@ -154,7 +172,7 @@ async function sliceFile({ entries, open, close }: Group, text: string, before: 
     end = known?.slice ? from + known.slice.text.length : endOfSlice(text, from, MAX_BYTES);
     // Always a new slice: the old one would keep the whole old text in memory.
     const slice = sliceAt(from, end);
-    parts.push({ digest: known?.digest ?? hash('sha256', sliceJson(slice)), slice });
+    parts.push({ digest: known?.digest ?? digestOf(sliceJson(slice)), slice });
     // This thread also answers admission requests.
     if (known === undefined) await setImmediate();
   }

@@ -1,6 +1,6 @@
 import { hash, webcrypto } from 'node:crypto';
 import { promisify } from 'node:util';
-import { gunzip, gzip } from 'node:zlib';
+import { constants, deflateRawSync, gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 
@@ -34,6 +34,10 @@ export function comparePositions(a: Position | undefined, b: Position | undefine
 export const PART_BYTES = { least: 64 * 1024, average: 256 * 1024, most: 768 * 1024 } as const;
 /** Followers refuse a longer index. */
 const MAX_PARTS = 1_000;
+/** Holds several certificates, so that a chain which they share is noticed. */
+const SAMPLE_BYTES = 16 * 1024;
+/** JSON has no such byte. */
+const GZIP_START = 0x1f;
 
 const filesSchema = z.array(z.object({ name: z.string(), text: z.string(), sensitive: z.boolean() }));
 const indexSchema = z.object({
@@ -63,16 +67,32 @@ export function parseFiles(json: string): readonly OccurrenceFile[] {
   }
 }
 
-/** Compresses a part for its Secret and the stream. */
+/** Compresses a part for its Secret and the stream. A higher level saves a twentieth, and takes twice as long. */
 export function packPart(part: Buffer): Promise<Buffer> {
-  return promisify(gzip)(part, { chunkSize: PART_BYTES.least });
+  const strategy = hasRepeats(part) ? constants.Z_DEFAULT_STRATEGY : constants.Z_HUFFMAN_ONLY;
+  return promisify(gzip)(part, { level: constants.Z_BEST_SPEED, strategy, chunkSize: PART_BYTES.least });
+}
+
+/** Keys have none, and the search for them would be most of the work. */
+function hasRepeats(part: Buffer): boolean {
+  const samples = [0, part.length / 2].map((start) => part.subarray(start, start + SAMPLE_BYTES));
+  const sizeWith = (sample: Buffer, strategy: number): number =>
+    deflateRawSync(sample, { level: constants.Z_BEST_SPEED, strategy }).length;
+  return samples.some(
+    (sample) => sizeWith(sample, constants.Z_DEFAULT_STRATEGY) < 0.9 * sizeWith(sample, constants.Z_HUFFMAN_ONLY),
+  );
+}
+
+/** A part that is not packed is returned as it is. */
+export async function unpackedPart(packed: Buffer): Promise<Buffer> {
+  if (packed[0] !== GZIP_START) return packed;
+  // Each chunk is a round trip to the thread pool.
+  return promisify(gunzip)(packed, { maxOutputLength: PART_BYTES.most, chunkSize: PART_BYTES.average });
 }
 
 /** Throws if the part does not have this digest. */
 export async function unpackPart(packed: Buffer, digest: string): Promise<Buffer> {
-  // Each chunk is a round trip to the thread pool.
-  const options = { maxOutputLength: PART_BYTES.most, chunkSize: PART_BYTES.least };
-  const part = await promisify(gunzip)(packed, options).catch(() => undefined);
+  const part = await unpackedPart(packed).catch(() => undefined);
   if (part === undefined || (await digestOf(part)) !== digest)
     throw new Error(`the part ${digest.slice(0, 16)} does not match its digest in the index`);
   return part;

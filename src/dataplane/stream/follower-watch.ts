@@ -1,6 +1,7 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import { linesOf } from '../../cluster/watch/watch-lines.js';
 import { type FollowerReport, parseFollowerReport } from '../follow/followers.js';
+import { deltaOf } from './delta.js';
 import { lineOf, type ServerState, SILENT_INTERVALS, type WatchQuery } from './messages.js';
 
 /** A server's end of one follower's watch. */
@@ -48,8 +49,18 @@ export class FollowerWatch {
     if (!this.stream.writable || this.stream.writableNeedDrain) return;
     const state = this.state();
     const { publication } = state;
-    const isRepeated = publication !== undefined && publication.index === this.#sentIndex;
+    const line = publication
+      ? { ...state, publication: { ...publication, ...this.#indexFields(publication.index) } }
+      : state;
     this.#sentIndex = publication?.index;
-    this.stream.write(lineOf(isRepeated ? { ...state, publication: { ...publication, index: undefined } } : state));
+    this.stream.write(lineOf(line));
+  }
+
+  /** An index has a digest for each part, and most stay the same. */
+  #indexFields(index: string | undefined): ServerState['publication'] {
+    const sent = this.#sentIndex;
+    if (index === sent) return { index: undefined };
+    if (index === undefined || sent === undefined || this.query.deltas !== true) return { index };
+    return { index: undefined, indexDelta: deltaOf(Buffer.from(sent), Buffer.from(index)).toString('base64') };
   }
 }

@@ -4,8 +4,12 @@ import * as z from 'zod';
 
 /** Both bodies stay open and have one JSON document on each line: FollowerReports go up, and ServerStates come down. */
 export const WATCH_PATH = '/v1/watch';
-/** Followed by a digest. The body is what the part's Secret holds. */
+/**
+ * Followed by a digest. The body is what the part's Secret holds. With the digests of other parts in the parameter `base`,
+ * it can be a delta from their concatenation instead. Releases up to 0.5 ignore that.
+ */
 export const PART_PATH = '/v1/parts/';
+export const MAX_BASES = 3;
 /** The body is a packed EndpointTable. */
 export const ENDPOINTS_PATH = '/v1/endpoints';
 
@@ -18,6 +22,8 @@ export const watchQuerySchema = z.object({
   /** These two match the follower to an endpoint of `--followers`. */
   pod: z.string().default(''),
   healthPort: z.coerce.number().default(0),
+  /** The follower can read `indexDelta`. */
+  deltas: z.stringbool().optional(),
 });
 export type WatchQuery = z.infer<typeof watchQuerySchema>;
 
@@ -31,6 +37,8 @@ export const serverStateSchema = z.object({
     .object({
       /** What the index Secret would hold. Left out if the previous line had the same. */
       index: z.string().optional(),
+      /** Replaces `index`: its delta from the last one on this connection, in base64. */
+      indexDelta: z.string().optional(),
       /** It had the cluster's endpoints this long ago. Left out if the leader cannot tell. */
       ageMs: z.number().min(0).optional(),
       /** It may still have these addresses, oldest first. Left out if there are none, and by releases up to 0.5. */

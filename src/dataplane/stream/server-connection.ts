@@ -8,8 +8,10 @@ import type { FollowerReport } from '../follow/followers.js';
 import { type OccurrenceIndex, parseIndex } from '../publish/published-occurrence.js';
 import type { HostAndPort } from './address.js';
 import { SERVER_NAME, type StreamTls } from './credentials.js';
+import { withDelta } from './delta.js';
 import {
   lineOf,
+  type ServerState,
   serverStateSchema,
   SILENT_INTERVALS,
   WATCH_PATH,
@@ -39,6 +41,7 @@ export interface KnownState {
 
 /** The default of 64 KiB would cost a round trip for each such piece of a part. */
 const WINDOW_BYTES = 4 * 1024 * 1024;
+const MAX_INDEX_BYTES = 1024 * 1024;
 
 /** A follower's connection to one server. It reconnects until it is closed. */
 export class ServerConnection {
@@ -49,6 +52,7 @@ export class ServerConnection {
   readonly #closing = new AbortController();
   #session: ClientHttp2Session | undefined;
   #watch: ClientHttp2Stream | undefined;
+  #indexText: Buffer = Buffer.alloc(0);
 
   constructor(private readonly options: ServerConnectionOptions) {
     void this.#run();
@@ -135,7 +139,7 @@ export class ServerConnection {
   #read(line: string): void {
     const { publication, endpointsVersion } = serverStateSchema.parse(JSON.parse(line));
     const before = this.state;
-    const index = publication?.index === undefined ? before?.index : parseIndex(publication.index);
+    const index = this.#newIndex(publication) ?? before?.index;
     const hasSameEndpoints = before !== undefined && before.endpointsVersion === endpointsVersion;
     this.failure = undefined;
     this.state = {
@@ -146,8 +150,16 @@ export class ServerConnection {
       endpointsChangedAt: hasSameEndpoints ? before.endpointsChangedAt : performance.now(),
     };
   }
+
+  /** A damaged delta ends the connection, and the next one starts with a whole index. */
+  #newIndex({ index, indexDelta }: ServerState['publication'] = {}): OccurrenceIndex | undefined {
+    if (index !== undefined) this.#indexText = Buffer.from(index);
+    else if (indexDelta === undefined) return undefined;
+    else this.#indexText = withDelta(this.#indexText, Buffer.from(indexDelta, 'base64'), MAX_INDEX_BYTES);
+    return parseIndex(this.#indexText.toString());
+  }
 }
 
 function watchTarget({ intervalMs, pod, healthPort }: WatchQuery): string {
-  return `${WATCH_PATH}?intervalMs=${intervalMs}&pod=${encodeURIComponent(pod)}&healthPort=${healthPort}`;
+  return `${WATCH_PATH}?intervalMs=${intervalMs}&pod=${encodeURIComponent(pod)}&healthPort=${healthPort}&deltas=true`;
 }

@@ -9,11 +9,11 @@ import type { StreamTls } from './credentials.js';
 import type { EndpointIndex } from './endpoint-table.js';
 import { FollowerWatch } from './follower-watch.js';
 import { HandshakeLimit } from './handshake-limit.js';
-import { ENDPOINTS_PATH, PART_PATH, type ServerState, WATCH_PATH, watchQuerySchema } from './messages.js';
+import { ENDPOINTS_PATH, MAX_BASES, PART_PATH, type ServerState, WATCH_PATH, watchQuerySchema } from './messages.js';
 
 export interface StreamServerOptions {
   readonly publication: () => ServerState['publication'];
-  readonly part: (digest: string) => Buffer | undefined;
+  readonly part: (digest: string, bases: readonly string[]) => Promise<Buffer | undefined>;
   /** Undefined unless the watch of EndpointSlices is live. */
   readonly endpoints: () => Pick<EndpointIndex, 'version' | 'packed'> | undefined;
   /** A follower has connected or reports something new. */
@@ -107,14 +107,16 @@ export class StreamServer {
   async #answer(stream: ServerHttp2Stream, target: string): Promise<void> {
     const [path = '', query] = target.split('?');
     if (path === WATCH_PATH) return this.#watch(stream, new URLSearchParams(query));
-    const body = await this.#bodyAt(path);
-    stream.respond({ ':status': body === undefined ? 404 : 200, 'content-type': 'application/gzip' });
+    const body = await this.#bodyAt(path, new URLSearchParams(query));
+    stream.respond({ ':status': body === undefined ? 404 : 200, 'content-type': 'application/octet-stream' });
     stream.end(body);
   }
 
-  async #bodyAt(path: string): Promise<Buffer | undefined> {
+  async #bodyAt(path: string, query: URLSearchParams): Promise<Buffer | undefined> {
     if (path === ENDPOINTS_PATH) return this.options.endpoints()?.packed();
-    return path.startsWith(PART_PATH) ? this.options.part(path.slice(PART_PATH.length)) : undefined;
+    if (!path.startsWith(PART_PATH)) return undefined;
+    const bases = query.getAll('base');
+    return this.options.part(path.slice(PART_PATH.length), bases.length > MAX_BASES ? [] : bases);
   }
 
   async #watch(stream: ServerHttp2Stream, query: URLSearchParams): Promise<void> {

@@ -34,7 +34,7 @@ export class TestServer {
   endpoints = new EndpointIndex('endpointslices', this.withdrawals);
   stream = new StreamServer({
     publication: () => this.publisher.announcement,
-    part: (digest) => this.publisher.part(digest),
+    part: (digest, bases) => this.publisher.part(digest, bases),
     endpoints: () => (this.isLive ? this.endpoints : undefined),
     onReport() {},
     onLeft() {},
