@@ -1,9 +1,10 @@
-import { collectDefaultMetrics, type Gauge, Registry } from 'prom-client';
+import { type Gauge, Registry } from 'prom-client';
 import type { Expiry } from '../render/protocol/messages.js';
 
 import type { ReviewRecord } from '../admission/review-record.js';
 import type { CheckLane, CheckOutcome } from '../check/checker.js';
 import type { PlannedCheck } from '../check/scope-policy.js';
+import { collectProcessMetrics } from './event-loop-lag.js';
 import { MetricFactory } from './metric-factory.js';
 
 export interface ReconcileRun {
@@ -97,7 +98,7 @@ const MAX_WORDS = 64;
 /** A private registry with the default process metrics and rendergate's own. */
 export function createMetrics(): Metrics {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  collectProcessMetrics(registry);
   const define = new MetricFactory(registry);
   return {
     registry,
