@@ -10,7 +10,7 @@ import { ingressPlanOf } from '../ingress/claims.js';
 import { hostRedirects } from '../ingress/hosts/aliases.js';
 import { NO_SERVICE } from '../ingress/backends/implicit-default.js';
 import { unroutedBackend } from '../ingress/snippets/server-snippets.js';
-import { routePlanOf } from '../routes/cells.js';
+import { backendsPlanOf } from '../routes/cells.js';
 import { streamPlanOf } from '../streams/plan.js';
 
 interface Named {
@@ -69,6 +69,6 @@ function ofRoute(instance: Instance): Named[] {
   if (routeKindOf(instance.renderSubject).isStream) {
     return streamPlanOf(instance)?.splits.flatMap(({ backends }) => backends) ?? [];
   }
-  const plan = routePlanOf(instance);
+  const plan = backendsPlanOf(instance);
   return plan ? backendCopies(plan) : [];
 }

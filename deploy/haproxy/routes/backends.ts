@@ -19,12 +19,12 @@ import { formatterOf, headerChanges, messageRulesOf } from '../policy/message-ru
 import { formatVariables } from '../values/variables.js';
 import { routeSettings } from './access.js';
 import { resolveBackendRef } from './backend-refs.js';
-import { routePlanOf } from './cells.js';
+import { backendsPlanOf } from './cells.js';
 import { withFilterBackends } from './filter-backends.js';
 import { forwardingPolicy } from './forwarding.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
 import { denyIfTooLarge, hasMissingService, type Translate, writeFittingCopies } from './oversize.js';
-import type { RouteBackend, RoutePlan } from './types.js';
+import type { BackendsPlan, RouteBackend } from './types.js';
 
 /** What the annotations of a route mean for its backends. */
 interface Annotated {
@@ -36,7 +36,7 @@ interface Annotated {
 const UNANNOTATED: Annotated = { settings: {}, policy: {} };
 
 export function writeRouteBackends(instance: Instance, printer: Printer<Backend>): SafeText {
-  const plan = routePlanOf(instance);
+  const plan = backendsPlanOf(instance);
   if (!plan) return text``;
   const annotated = annotatedOf(instance, plan);
   const { budget, tryWrite } = backendWriter(instance, printer);
@@ -59,15 +59,17 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
   return written ?? writeFittingCopies(instance, plan, translate);
 }
 
-function annotatedOf(instance: Instance, plan: RoutePlan): Annotated {
+function annotatedOf(instance: Instance, plan: BackendsPlan): Annotated {
   if (plan.blocked) return UNANNOTATED;
   if (isExemptSolver(instance)) return { settings: {}, policy: { https: { acmeOnly: true } } };
   const settings = routeSettings(instance);
-  const ignoresCase = plan.rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
   const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));
   return {
     settings,
-    policy: { ...objectPolicyOf(instance, settings), fixedResponses: withRouteCase(fixedResponses, ignoresCase) },
+    policy: {
+      ...objectPolicyOf(instance, settings),
+      fixedResponses: withRouteCase(fixedResponses, plan.ignoresCase === true),
+    },
   };
 }
 

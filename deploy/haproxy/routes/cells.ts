@@ -2,12 +2,13 @@
 import type { Rank } from '../common/cells.js';
 import type { Instance } from '../common/instance.js';
 import { routeId } from '../common/route-kinds.js';
-import type { RoutePlan } from './types.js';
+import type { BackendsPlan, RoutePlan } from './types.js';
 
 declare module '../common/cells.js' {
   interface RoutesCells {
-    /** By `routeId`. */
+    /** These two are by `routeId`. The backends of the first have only their names. */
     plan: RoutePlan;
+    'backends-plan': BackendsPlan;
     /** Has the key `any` while a rule has sessions. */
     session: true;
     /** The claims to a match, by `SiteMatch.id`. */
@@ -23,4 +24,8 @@ declare module '../common/cells.js' {
 
 export function routePlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'>): RoutePlan | undefined {
   return instance.shared.select('routes', 'plan', routeId(instance));
+}
+
+export function backendsPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'>): BackendsPlan | undefined {
+  return instance.shared.select('routes', 'backends-plan', routeId(instance));
 }

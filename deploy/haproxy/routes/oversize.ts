@@ -6,7 +6,7 @@ import type { BackendWriter } from '../backend/writer.js';
 import { type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import { largest } from '../common/search.js';
 import { resolveBackendRef, routeBackend } from './backend-refs.js';
-import type { RouteBackend, RoutePlan } from './types.js';
+import type { BackendsPlan, RouteBackend } from './types.js';
 
 /** Translates other backends than those of the plan. With `isResolved`, the Services of filters count as usable. */
 export type Translate = (
@@ -14,7 +14,7 @@ export type Translate = (
   options?: { isResolved?: boolean; omitsAnnotations?: boolean },
 ) => { writer: BackendWriter<Backend>; make: () => Backend[] };
 
-export function hasMissingService(instance: Instance, { backends }: RoutePlan): boolean {
+export function hasMissingService(instance: Instance, { backends }: BackendsPlan): boolean {
   return backends.some(
     ({ missing, filters: { auth = [], mirrors = [] } = {} }) =>
       missing ?? [...auth, ...mirrors].some(({ service }) => service && !resolveBackendRef(instance, service, '', [])),
@@ -22,7 +22,7 @@ export function hasMissingService(instance: Instance, { backends }: RoutePlan): 
 }
 
 /** Denies a change of a route whose backends do not fit once every Service exists, so that no Service can close it. */
-export function denyIfTooLarge(instance: Instance, { backends }: RoutePlan, translate: Translate): void {
+export function denyIfTooLarge(instance: Instance, { backends }: BackendsPlan, translate: Translate): void {
   const resolved = backends.flatMap(
     (one) => one.missing?.map((service) => routeBackend(instance.renderSubject, service, one.filters)) ?? one,
   );
@@ -39,7 +39,7 @@ export function denyIfTooLarge(instance: Instance, { backends }: RoutePlan, tran
 }
 
 /** Writes the copies of the backends for as many client certificates as fit. The other copies answer 403. */
-export function writeFittingCopies(instance: Instance, plan: RoutePlan, translate: Translate): SafeText {
+export function writeFittingCopies(instance: Instance, plan: BackendsPlan, translate: Translate): SafeText {
   const { length } = identitiesOf(plan.sites);
   const keeping = (count: number): RouteBackend[] =>
     backendCopies(plan).map((copy, index) =>

@@ -1,4 +1,5 @@
 import { sortBy } from 'rendergate';
+import { identitiesOf } from '../backend-tls/identities.js';
 import { listOf, parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
@@ -24,6 +25,7 @@ import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
 import type {
   Attachment,
+  BackendsPlan,
   RouteFindings,
   RouteInstance,
   RouteParent,
@@ -152,7 +154,16 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Rout
   publishForwarding(instance, plan);
   publishServices(instance, () => plan.backends.flatMap(({ service }) => service ?? []));
   if (plan.users) claimUserlist(instance, plan.users, plan.rank);
-  instance.shared.publish('plan', routeId(instance), plan);
+  const { rank, sites, rules, backends } = plan;
+  const names = backends.map(({ name }) => ({ name }));
+  instance.shared.publish('plan', routeId(instance), { rank, sites, rules, backends: names });
+  instance.shared.publish('backends-plan', routeId(instance), backendsPlan(plan));
+}
+
+function backendsPlan({ sites, rules, ...rest }: RoutePlan): BackendsPlan {
+  const ignoresCase = rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
+  const copies = identitiesOf(sites).map((identity) => (identity === undefined ? {} : { identity }));
+  return { ...rest, sites: copies, ...(ignoresCase && { ignoresCase }) };
 }
 
 function publishSites(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {

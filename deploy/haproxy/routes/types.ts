@@ -11,7 +11,7 @@ import type { Expression } from './regex/expression.js';
 
 export type RouteInstance = Instance<HttpRoute>;
 
-/** A validated HTTPRoute. The component `httproute` publishes it in the cell `plan` if a programmed listener serves it. */
+/** A validated HTTPRoute. If a programmed listener serves it, the component `httproute` publishes it in two parts. */
 export type RoutePlan = {
   /** As `routeRank` returns it. Among equal matches, the smallest rank wins. */
   rank: Rank;
@@ -23,6 +23,14 @@ export type RoutePlan = {
   /** The only backend answers 403. */
   blocked?: true;
   users?: UsersSource;
+};
+
+/** The part of a plan that the backends need. It has no listeners, so a new one does not run them. */
+export type BackendsPlan = Pick<RoutePlan, 'rank' | 'backends' | 'blocked' | 'users'> & {
+  /** One for each copy of the backends. */
+  sites: Pick<RouteSite, 'identity'>[];
+  /** An expression for a path ignores case. */
+  ignoresCase?: true;
 };
 
 /** `listener` is a listener's id. `hostname` is what the route and the listener have in common; `*` is any host. */
