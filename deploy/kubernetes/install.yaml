@@ -1523,6 +1523,7 @@ spec:
             - rendergate-published/rendergate-published
             - --followers
             - rendergate-haproxy-followers
+            - --secret-only
             - --stream-port
             - "8444"
             - --stream-address

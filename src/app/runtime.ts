@@ -16,7 +16,7 @@ import { ReconcileChecker } from '../reconcile/reconcile-checker.js';
 import type { OutcomeSink } from '../reconcile/outcome.js';
 import type { Fallback } from '../dataplane/fallback/fallback.js';
 import { type PublishTarget, withTargets } from '../dataplane/publish/publish-targets.js';
-import { createPublisher } from '../dataplane/publish/publish-directory.js';
+import { createPublisher, type Publisher } from '../dataplane/publish/publish-directory.js';
 import type { Reloader } from '../dataplane/reload/reload.js';
 import type { Applier, ApplyReport } from '../reconcile/rollout/applier.js';
 import { type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
@@ -34,6 +34,8 @@ export interface RuntimeOptions {
   readonly output: string | undefined;
   /** Further places that accepted configurations are published to. */
   readonly publishTo?: readonly PublishTarget[];
+  /** Replaces the publisher of the output directory. */
+  readonly directory?: Publisher | undefined;
   /** Keeps the last fully checked output for proxies that start. */
   readonly fallback?: Pick<Fallback, 'save' | 'clear'> | undefined;
   /** Updates HAProxy after each publication. */
@@ -164,7 +166,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     publisher:
       output === undefined
         ? undefined
-        : withTargets(createPublisher({ directory: output, log }), options.publishTo ?? []),
+        : withTargets(options.directory ?? createPublisher({ directory: output, log }), options.publishTo ?? []),
     reloader: options.reloader,
     applier: options.applier,
     onApply: options.onApply,

@@ -157,6 +157,7 @@ function serveArguments(config: RenderConfig, { namespace, fullname, renderConfi
     ...['serve', '--kube', '--namespace', namespace, '--service', NAME],
     ...['--publish-secret', `${publishedNamespace(namespace)}/${PUBLISHED_NAME}`],
     ...(hasProxy(config) ? ['--followers', FOLLOWERS_NAME] : []),
+    '--secret-only',
     ...['--stream-port', String(ports.stream), '--stream-address', `${SERVERS_NAME}.${namespace}.svc:${ports.stream}`],
     ...['--leader-elect', '--webhook-configuration', fullname, '--checker-socket', CHECKER_SOCKET],
     ...(values.certManager.enabled

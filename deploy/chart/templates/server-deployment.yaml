@@ -39,6 +39,7 @@ spec:
             - --followers
             - rendergate-haproxy-followers
             {{- end }}
+            - --secret-only
             - --stream-port
             - {{ quote .Values.server.ports.stream }}
             - --stream-address

@@ -6,6 +6,7 @@ import type { PublishedSecrets } from '../../dataplane/follow/secret-source.js';
 import { ClusterPublisher } from '../../dataplane/publish/cluster-publisher.js';
 import { DurableCopy } from '../../dataplane/publish/durable-copy.js';
 import { sendHeartbeats } from '../../dataplane/publish/heartbeat.js';
+import { noDirectory } from '../../dataplane/publish/publish-targets.js';
 import { SecretPublisher } from '../../dataplane/publish/secret-publisher.js';
 import { FollowersReloader } from '../../dataplane/reload/reload-followers.js';
 import { addressText } from '../../dataplane/stream/address.js';
@@ -74,6 +75,7 @@ export async function openClusterPublishing(
   const published = (): string | undefined => publisher.index?.digest;
   return {
     publishTo: [publisher],
+    directory: flags.secretOnly === true ? noDirectory(`secret ${target.namespace}/${target.secret}`) : undefined,
     reloader: followers && new FollowersReloader({ followers, published, changed, onRunning, log }),
     publishFacts: () => ({
       published: publisher.index && { occurrence: publisher.index.occurrence, digest: publisher.index.digest },

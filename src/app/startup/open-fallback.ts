@@ -7,7 +7,7 @@ import type { PublishFlags } from './publishing-options.js';
 
 /** Keeps the last fully checked output wherever the newest one is published. */
 export async function openFallback(flags: PublishFlags, client: ApiClient | undefined, log: Logger): Promise<Fallback> {
-  const stores = [directoryStore(flags.output, log)];
+  const stores = flags.secretOnly === true ? [] : [directoryStore(flags.output, log)];
   if (flags.publishSecret !== undefined && client !== undefined) {
     const { secretStore } = await import('../../dataplane/fallback/secret-store.js');
     const { namespace = ownNamespace(flags.namespace), name: secret } = flags.publishSecret;

@@ -20,6 +20,8 @@ export async function openPublishing(
     throw new UsageError('--followers needs --publish-secret: followers read that Secret');
   if (publishSecret === undefined && flags.streamPort !== undefined)
     throw new UsageError('--stream-port needs --publish-secret: followers get their credentials beside that Secret');
+  if (publishSecret === undefined && flags.secretOnly === true)
+    throw new UsageError('--secret-only needs --publish-secret: nothing would be published');
   if (flags.streamAddress !== undefined && !flags.streamPort)
     throw new UsageError('--stream-address needs a fixed --stream-port');
   if (publishSecret === undefined) return { reloader };

@@ -9,6 +9,8 @@ export interface PublishFlags extends ReloadFlags {
   readonly namespace?: string;
   /** Accepted configurations are published to this Secret too. */
   readonly publishSecret?: NamespacedName;
+  /** Nothing is published to the output directory. */
+  readonly secretOnly?: boolean;
   /** The Service of the Secret's followers. They reload their own HAProxy and report what it runs. */
   readonly followers?: NamespacedName;
   readonly host?: string;
@@ -25,7 +27,7 @@ export interface PublishObservers extends ReloadObservers {
   readonly onOpen: (part: Opened['watches'][number]) => void;
 }
 
-export interface Publishing extends Pick<RuntimeOptions, 'publishTo' | 'reloader'> {
+export interface Publishing extends Pick<RuntimeOptions, 'publishTo' | 'reloader' | 'directory'> {
   readonly publishFacts?: () => Pick<ServerFacts, 'published' | 'storeProblem' | 'followers'>;
 }
 

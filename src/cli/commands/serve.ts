@@ -86,6 +86,13 @@ function addPublishingOptions(serve: Command): void {
       'also publish to this Secret, which `rendergate follow` reads (default namespace: --namespace)',
       objectPlace,
     )
+    .addOption(
+      new Option('--secret-only', 'publish only to --publish-secret and its followers, and not to --output').conflicts([
+        'reloadSocket',
+        'reloadCommand',
+        'reloadUrl',
+      ]),
+    )
     .option(
       '--stream-port <port>',
       'port on which followers get publications over mutual TLS (default: any free one)',

@@ -11,6 +11,16 @@ export interface PublishTarget {
   announce?(): void;
 }
 
+/** Stands in for a directory that nothing would read. `place` is what a publication reports as its path. */
+export function noDirectory(place: string): Publisher {
+  let current: string | undefined;
+  return {
+    current: () => Promise.resolve(current),
+    tidy: () => Promise.resolve(),
+    publish: () => Promise.resolve({ path: (current = place), changes: undefined }),
+  };
+}
+
 /** Publishes to the directory and to each target at the same time. If one fails, the caller repeats the whole publication. */
 export function withTargets(
   directory: Publisher,
