@@ -127,6 +127,7 @@ describe('rendergate', () => {
     [['--service', 'rendergate'], /--service needs --kube/],
     [['--service', 'rendergate', '--kubeconfig', 'KUBECONFIG', '--port', '0'], /--service needs a fixed --port/],
     [['--followers', 'haproxy', '--health-port', '0'], /--followers needs --publish-secret/],
+    [['--secret-only', '--health-port', '0'], /--secret-only needs --publish-secret/],
   ])('serves nothing with others that it could not find: %j', async (args, said) => {
     const kubeconfig = join(scratch.path, 'kubeconfig');
     const cluster = { name: 'c', cluster: { server: 'http://127.0.0.1:9' } };

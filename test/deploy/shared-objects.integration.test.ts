@@ -143,6 +143,16 @@ describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j'
       );
     });
 
+    describe('that get a new port', () => {
+      const growth = compare((index) => [route('HTTPRoute', `r${index}`, { kind: parentKind })]);
+
+      it('do not run their backends', async () => {
+        const moreRoutes = 4;
+        const templatesPerRoute = 'hostOwnership' in settings ? 4 : 3;
+        expect(await growth(make([...listeners, allowing(onNewPort)]))).toBe(templatesPerRoute * moreRoutes);
+      });
+    });
+
     describe('that select a listener or are of another kind', () => {
       const growth = compare((index) => [
         route('HTTPRoute', `all${index}`, { kind: parentKind }),
