@@ -97,7 +97,7 @@ export async function follow(options: FollowOptions): Promise<void> {
     apply,
   });
   const { follower } = subscription;
-  const fallback = new FallbackFollower({ ...source, output, confirmEndpoints, twin: publisher });
+  const fallback = new FallbackFollower({ ...source, output, confirmEndpoints, twin: { follower, publisher } });
   const memory = watchFollowerMemory(log);
   const close = async (): Promise<void> => {
     closing.abort();

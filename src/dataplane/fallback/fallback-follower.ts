@@ -17,8 +17,8 @@ export interface FallbackFollowerOptions {
   readonly output: string;
   /** Leaves out the Pod addresses, which are those of the last full check. */
   readonly confirmEndpoints?: boolean | undefined;
-  /** The publisher of the main publication, whose files are mostly the same. */
-  readonly twin: DirectoryPublisher;
+  /** Those of the main publication, whose files are mostly the same. */
+  readonly twin: { readonly follower: OccurrenceFollower; readonly publisher: DirectoryPublisher };
   readonly log: Logger;
 }
 
@@ -83,10 +83,11 @@ export class FallbackFollower {
       directory: fallbackDirectory(output),
       log: this.#log,
       isBackground: true,
-      twin,
+      twin: twin.publisher,
     });
     this.#follower = new OccurrenceFollower({
       source: this.#source,
+      twin: twin.follower,
       log: this.#log,
       confirmedPods: () => (confirmEndpoints === true ? 'none' : 'all'),
       apply: async (publication, { occurrence }) => {

@@ -31,12 +31,16 @@ export class OccurrenceDecoder {
   #groups: Groups = new Map();
   #version: string | undefined;
 
-  constructor(private readonly fetch: (digest: string, index: OccurrenceIndex) => Promise<Buffer>) {}
+  /** @param twin A part that it holds is shared with it, and not fetched. */
+  constructor(
+    private readonly fetch: (digest: string, index: OccurrenceIndex) => Promise<Buffer>,
+    private readonly twin?: OccurrenceDecoder,
+  ) {}
 
   async decode(index: OccurrenceIndex): Promise<Publication> {
     if (!index.aligned) return this.#decodeUnaligned(index);
     this.#unalignedParts.clear();
-    const parts = await cached(this.#parts, index, async (digest) => decodePart(await this.fetch(digest, index)));
+    const parts = await cached(this.#parts, index, (digest) => this.#load(digest, index));
     const groups = groupsOf(index, parts);
     const [added, dropped] = [filesOnlyIn(groups, this.#groups), filesOnlyIn(this.#groups, groups)];
     this.#assertDistinct(added, dropped);
@@ -55,6 +59,11 @@ export class OccurrenceDecoder {
         ),
       texts: (names) => Promise.resolve(names.map((name) => this.#files.get(name)?.blocks ?? [])),
     };
+  }
+
+  async #load(digest: string, index: OccurrenceIndex): Promise<DecodedPart> {
+    const shared = this.twin === undefined ? undefined : this.twin.#parts.get(digest);
+    return shared ?? decodePart(await this.fetch(digest, index));
   }
 
   #assertDistinct(added: readonly DecodedFile[], dropped: readonly DecodedFile[]): void {

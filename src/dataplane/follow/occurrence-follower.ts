@@ -28,6 +28,8 @@ export interface OccurrenceFollowerOptions {
   readonly withdrawals?: ((digest: string) => readonly Withdrawal[] | undefined) | undefined;
   /** Applies a complete occurrence. Calls do not overlap, and a failed one is retried. */
   readonly apply: (publication: Publication, index: OccurrenceIndex) => Promise<void>;
+  /** A follower of mostly the same files. */
+  readonly twin?: OccurrenceFollower;
   readonly log: Pick<Logger, 'info' | 'warn'>;
 }
 
@@ -41,9 +43,7 @@ interface Applied {
 
 /** Applies only complete occurrences, verified by digest. While the newest cannot be fetched, the last one stays in use. */
 export class OccurrenceFollower {
-  readonly #decoder = new OccurrenceDecoder((digest, index) =>
-    this.options.source.part(digest, this.#closing.signal, index),
-  );
+  readonly #decoder: OccurrenceDecoder;
   #received: { readonly index: OccurrenceIndex; readonly publication: Publication } | undefined;
   #applied: Applied | undefined;
   /** False after a write that failed, which may have switched the directory. */
@@ -58,7 +58,13 @@ export class OccurrenceFollower {
   /** Resolves once the first occurrence is applied. */
   readonly taken = new Promise<void>((resolve) => (this.#resolveTaken = resolve));
 
-  constructor(private readonly options: OccurrenceFollowerOptions) {}
+  constructor(private readonly options: OccurrenceFollowerOptions) {
+    const { source, twin } = options;
+    this.#decoder = new OccurrenceDecoder(
+      (digest, index) => source.part(digest, this.#closing.signal, index),
+      twin === undefined ? undefined : twin.#decoder,
+    );
+  }
 
   /** The last occurrence that was applied. */
   get running(): OccurrenceIndex | undefined {

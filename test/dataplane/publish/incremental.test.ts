@@ -164,11 +164,13 @@ describe('parts', () => {
   beforeEach(() => {
     stored.clear();
     encoder = new OccurrenceEncoder();
-    decoder = new OccurrenceDecoder((digest) => {
-      fetches++;
-      return Promise.resolve(stored.get(digest) ?? Buffer.of());
-    });
+    decoder = new OccurrenceDecoder(fetchPart);
   });
+
+  function fetchPart(digest: string): Promise<Buffer> {
+    fetches++;
+    return Promise.resolve(stored.get(digest) ?? Buffer.of());
+  }
 
   function store(part: Buffer): string {
     stored.set(hash('sha256', part), part);
@@ -213,6 +215,21 @@ describe('parts', () => {
     await transfer();
     texts.set('certs/new.pem', 'new').delete('certs/99.pem');
     expect([...((await follow()) ?? [])].sort()).toEqual(['certs/0.pem', 'certs/99.pem', 'certs/new.pem']);
+  });
+
+  it('are shared with a twin, and stay when it drops them', async () => {
+    for (let at = 0; at < 150; at++) texts.set(`certs/${at}.pem`, noise(at, 20_000));
+    await transfer();
+    const twin = decoder;
+    decoder = new OccurrenceDecoder(fetchPart, twin);
+    texts.set('certs/7.pem', noise(-1, 20_000));
+
+    const publication = await transfer();
+    expect(fetches).toBe(1);
+
+    await twin.decode({ ...(await cutOccurrence([], 'empty')).index, parts: [] });
+    await publisher.publish(publication, 'release');
+    expectPublished();
   });
 
   it.each([',{"name":"\n', '","sensitive":true}]', 'a😀😀', '\u0001\\'])(
