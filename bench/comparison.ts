@@ -1,6 +1,6 @@
 // Judges figures that vary with the machine's speed. Both sides are measured in turn, so that they form pairs.
 import { median, medianRatio } from './statistics.js';
-import { atMost, isFailed, type Medians, type Row, rounded } from './table.js';
+import { atMost, isFailed, type Medians, reported, type Row, rounded } from './table.js';
 
 /** Samples with the same index were taken close together. */
 export interface Pairs {
@@ -61,6 +61,13 @@ export function comparedMemory(name: string, pairs: Pairs, bound: { readonly atM
   const medians = mediansOf(pairs);
   const both = `${medians.ours} against ${medians.theirs} ${medians.unit}`;
   return { ...atMost(name, medianRatio(pairs.ours, pairs.theirs), bound.atMost, 'x', `${both}; ${note}`), medians };
+}
+
+/** For a figure without a bound. It is the ratio of the medians, because a single sample of the peer can be 0. */
+export function reportedRatio(name: string, pairs: Pairs, note: string): Row {
+  const medians = mediansOf(pairs);
+  const both = `${medians.ours} against ${medians.theirs} ${medians.unit}`;
+  return { ...reported(name, medians.ours / medians.theirs, 'x', `${both}; ${note}`), medians };
 }
 
 function mediansOf({ ours, theirs, unit }: Pairs): Medians {

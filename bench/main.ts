@@ -1,5 +1,5 @@
 import { fork } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../src/util/system-error.js';
@@ -14,13 +14,15 @@ import { REPORT_SUITES } from './suites/reports.js';
 import type { Suite } from './suites/suite.js';
 import { crashed, isCrashed, isFailed, type Row, skipped, tableOf } from './table.js';
 
-const HELP = `usage: npm run bench -- [--json] [--long | --only NAME] [--chart FILE] [--report-only]
+const HELP = `usage: npm run bench -- [--json] [--long | --only NAME] [--chart FILE [RESULT...]] [--once] [--report-only]
 
   --json         print a JSON list of rows {name, value, unit, bound, ok, note} and nothing else;
                  a row that did not run has ok: null and skipped: true, and a row with a separate target has target and meetsTarget
   --long         run the long suites instead of the default ones
   --only NAME    measure and print one row, or one suite
-  --chart FILE   draw the comparison with Traefik into an SVG file; it needs the default suites
+  --chart FILE   draw the comparison with Traefik into an SVG file; it runs the default suites,
+                 unless RESULT names files with the output of --json
+  --once         do not repeat a suite in which a row misses its bound
   --report-only  exit with 0 whatever the bounds say
   --list         print the names of all rows
 
@@ -38,19 +40,27 @@ interface Options {
   readonly only: string | undefined;
   readonly long: boolean;
   readonly chart: string | undefined;
+  /** Files with the rows of earlier runs. */
+  readonly results: readonly string[];
+  readonly once: boolean;
   readonly reportOnly: boolean;
 }
 
 async function main(): Promise<number> {
   const options = readOptions();
   if (typeof options === 'number') return options;
+  if (options.chart !== undefined && options.results.length > 0) {
+    const saved = options.results.flatMap((file) => JSON.parse(readFileSync(file, 'utf8')) as Row[]);
+    writeFileSync(options.chart, chartOf(saved));
+    return 0;
+  }
   const rows: Row[] = [];
   const suites = Object.entries(SUITES).filter(([name, suite]) => isWanted(name, suite, options));
   for (const [name, suite] of suites) {
     if (!options.json) process.stderr.write(`bench: ${suite.rows.join(', ')} ...\n`);
     const started = performance.now();
     const measure = async (): Promise<readonly Row[]> => (await runSuite(name, suite)).map(withGuard);
-    const measured = await withRepeat(measure).catch((error: unknown) =>
+    const measured = await (options.once ? measure() : withRepeat(measure)).catch((error: unknown) =>
       suite.rows.map((row) => crashed(row, messageOf(error))),
     );
     const seconds = Math.round((performance.now() - started) / 1000);
@@ -68,12 +78,14 @@ async function main(): Promise<number> {
 function readOptions(): Options | number {
   const flag = { type: 'boolean', default: false } as const;
   try {
-    const { values } = parseArgs({
+    const { values, positionals: results } = parseArgs({
+      allowPositionals: true,
       options: {
         json: flag,
         long: flag,
         only: { type: 'string' },
         chart: { type: 'string' },
+        once: flag,
         'report-only': flag,
         list: flag,
         help: { ...flag, short: 'h' },
@@ -84,9 +96,10 @@ function readOptions(): Options | number {
     if (values.list) return printed(`${names.join('\n')}\n`);
     if (values.only !== undefined && ![...names, ...Object.keys(SUITES)].includes(values.only))
       return misused(`there is no row "${values.only}"; see --list`);
-    const { json, long, only, chart } = values;
+    const { json, long, only, chart, once } = values;
+    if (results.length > 0 && chart === undefined) return misused('only --chart reads saved results');
     if ([long, only, chart].filter(Boolean).length > 1) return misused('use only one of --long, --only and --chart');
-    return { json, long, only, chart, reportOnly: values['report-only'] };
+    return { json, long, only, chart, results, once, reportOnly: values['report-only'] };
   } catch (error) {
     return misused(error instanceof Error ? error.message : String(error));
   }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { startHaproxy } from '../test/support/haproxy.js';
 import { until } from '../test/support/until.js';
-import { usageOf } from './creation/process-usage.js';
+import { cpuMsOf } from './creation/process-usage.js';
 import { cluster, type Manifest, placeOf, TEAM_SIZE } from './data.js';
 import { failureOf, isServed, MEMORY_MIB, startSmallProxy } from './small-proxy.js';
 import { atMost, reported, type Row } from './table.js';
@@ -125,7 +125,7 @@ async function cpuMsOfCalls(output: string): Promise<number> {
   const haproxy = await startHaproxy(output);
   const client = connectHttp2(`http://127.0.0.1:${HTTP_PORT}`).on('error', String);
   try {
-    const before = (await usageOf([haproxy.pid])).all.cpuMs;
+    const before = cpuMsOf([haproxy.pid]);
     const callInTurn = async (): Promise<void> => {
       for (let count = 0; count < CALLS.each; count++) {
         const call = client.request({ ':path': '/v0', ':authority': host }).resume();
@@ -134,7 +134,7 @@ async function cpuMsOfCalls(output: string): Promise<number> {
       }
     };
     await Promise.all(Array.from({ length: CALLS.concurrent }, callInTurn));
-    return (await usageOf([haproxy.pid])).all.cpuMs - before;
+    return cpuMsOf([haproxy.pid]) - before;
   } finally {
     client.destroy();
     await haproxy.stop();

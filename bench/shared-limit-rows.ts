@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { Fleet, type Reply } from '../test/deploy/limits/fleet.js';
 import { startServer } from '../test/support/listen.js';
 import { ingress, ingressClass, rule, service } from '../test/support/objects.js';
-import { usageOf } from './creation/process-usage.js';
+import { cpuMsOf } from './creation/process-usage.js';
 import { atMost, reported, type Row } from './table.js';
 
 const RATE = 20;
@@ -72,10 +72,9 @@ async function costRow(): Promise<Row> {
   const limited = [api('shared', limit), api('local', { ...limit, 'rate-limit-shared': 'false' })];
   const fleet = await Fleet.start(2, [...objectsOf(pod.port), ...limited]);
   await delay(SETTLE_MS);
-  const cpuMs = async (): Promise<number> =>
-    (await usageOf(fleet.proxies.map(({ site }) => site.master.pid))).all.cpuMs;
+  const cpuMs = (): number => cpuMsOf(fleet.proxies.map(({ site }) => site.master.pid));
   const cpuMsOf = async (host: string): Promise<number> => {
-    const before = await cpuMs();
+    const before = cpuMs();
     const sendInTurn = async (client: number): Promise<void> => {
       for (const turn of range(COST.requestsEach)) {
         const { status } = await fleet.at(client).get(host, { 'x-api-key': `user-${turn % USERS}` });
@@ -83,7 +82,7 @@ async function costRow(): Promise<Row> {
       }
     };
     await Promise.all(range(COST.clients).map(sendInTurn));
-    return (await cpuMs()) - before;
+    return cpuMs() - before;
   };
   let [shared, local] = [0, 0];
   for (let round = 0; round < COST.rounds; round++) {

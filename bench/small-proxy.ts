@@ -7,7 +7,7 @@ import { killGroup } from '../src/check/run-program.js';
 import { httpGet } from '../test/outage/http-get.js';
 import { PROJECT_ROOT } from '../test/support/project.js';
 import { makeScratch } from '../test/support/scratch.js';
-import { usageOf } from './creation/process-usage.js';
+import { memoryOf } from './creation/process-usage.js';
 import { placeOf } from './data.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 
@@ -33,7 +33,7 @@ export function startSmallProxy(release: string): SmallProxy {
   const { pid = 0 } = spawn('sh', script, { env, stdio: 'ignore', detached: true });
   const guard = fork(new URL('./guard-process.js', import.meta.url), [join(output, 's'), release], { execArgv: [] });
   return {
-    memoryShare: async () => (100 * ((await usageOf([pid])).all.mib + (await socketMiB()))) / MEMORY_MIB,
+    memoryShare: async () => (100 * ((await memoryOf([pid])).mib + (await socketMiB()))) / MEMORY_MIB,
     peakShare: () => (100 * peakMiB(pid)) / MEMORY_MIB,
     stop() {
       guard.kill();

@@ -12,7 +12,7 @@ import { startHaproxy } from '../test/support/haproxy.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';
 import { compared, sampleInTurn } from './comparison.js';
-import { usageOf } from './creation/process-usage.js';
+import { cpuMsOf } from './creation/process-usage.js';
 import { cluster, type Manifest, placeOf } from './data.js';
 import { answeringApplication, gatewayPort } from './routes/traffic.js';
 import { median, medianRatio } from './statistics.js';
@@ -135,10 +135,10 @@ async function idleCpuPercent(output: string, durationMs: number, moreFiles: str
   const proxy = await startHaproxy(output, { socket: join(temporaryDirectory().path, 'master.sock'), moreFiles });
   try {
     await setTimeout(2_000);
-    const cpuMs = async (): Promise<number> => (await usageOf([proxy.pid])).all.cpuMs;
-    const before = await cpuMs();
+    const cpuMs = (): number => cpuMsOf([proxy.pid]);
+    const before = cpuMs();
     await setTimeout(durationMs);
-    return (100 * ((await cpuMs()) - before)) / durationMs;
+    return (100 * (cpuMs() - before)) / durationMs;
   } finally {
     await proxy.stop();
   }

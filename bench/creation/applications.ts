@@ -25,7 +25,7 @@ interface Answer {
 }
 
 const LOCAL_PROXY: ProxyAddress = { host: '127.0.0.1', http: HTTP_PORT, https: HTTPS_PORT };
-export const POLL_MS = 10;
+const POLL_MS = 10;
 
 export function range(from: number, count: number): number[] {
   return Array.from({ length: count }, (_, at) => from + at);
@@ -59,21 +59,42 @@ export async function isServed(number: number, { host, http, https } = LOCAL_PRO
   return status === 200 && certificateNames === `DNS:${servername}`;
 }
 
-/** Until every proxy serves it. */
+/** This and the next two wait for every proxy. */
 export function timeCreate(store: KubeStore, number: number, proxies = [LOCAL_PROXY]): Promise<number> {
-  const isOnAll = async (): Promise<boolean> =>
-    (await Promise.all(proxies.map((proxy) => isServed(number, proxy)))).every(Boolean);
-  return timeUntil(() => store.create([tlsIngress(number)]), isOnAll, POLL_MS);
+  const create = (): Promise<void> => store.create([tlsIngress(number)]);
+  return timeUntilAll(proxies, create, (proxy) => isServed(number, proxy));
 }
 
-export function timeEndpointChange(store: KubeStore, number: number, address: string): Promise<number> {
-  const isMoved = async (): Promise<boolean> => (await askHttp(number)).body === address;
-  return timeUntil(() => store.put(endpointSliceWith(number, [address])), isMoved, POLL_MS);
+export function timeEndpointChange(
+  store: KubeStore,
+  number: number,
+  address: string,
+  proxies = [LOCAL_PROXY],
+): Promise<number> {
+  const isMoved = async ({ http, host }: ProxyAddress): Promise<boolean> =>
+    (await askHttp(number, http, host)).body === address;
+  return timeUntilAll(proxies, () => store.put(endpointSliceWith(number, [address])), isMoved);
 }
 
-export function timeDelete(store: KubeStore, number: number): Promise<number> {
-  const isGone = async (): Promise<boolean> => (await askHttp(number)).status === 404;
-  return timeUntil(() => store.remove(tlsIngress(number)), isGone, POLL_MS);
+export function timeDelete(store: KubeStore, number: number, proxies = [LOCAL_PROXY]): Promise<number> {
+  const isGone = async ({ http, host }: ProxyAddress): Promise<boolean> =>
+    (await askHttp(number, http, host)).status === 404;
+  return timeUntilAll(proxies, () => store.remove(tlsIngress(number)), isGone);
+}
+
+/** A proxy that has shown the change is not asked again, because its TLS handshakes would take CPU from the others. */
+export function timeUntilAll(
+  proxies: readonly ProxyAddress[],
+  change: () => Promise<void>,
+  showsChange: (proxy: ProxyAddress) => Promise<boolean>,
+): Promise<number> {
+  let waiting = proxies;
+  const isOnAll = async (): Promise<boolean> => {
+    const shown = await Promise.all(waiting.map(showsChange));
+    waiting = waiting.filter((_, at) => !shown[at]);
+    return waiting.length === 0;
+  };
+  return timeUntil(change, isOnAll, POLL_MS);
 }
 
 export async function inTurn(numbers: readonly number[], time: (number: number) => Promise<number>): Promise<number[]> {

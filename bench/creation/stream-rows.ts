@@ -1,10 +1,11 @@
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
 import { installChartOf } from '../../test/conformance/harness.js';
 import { buildRelease, whyNoRelease } from '../../test/e2e/setup/released.js';
 import { TestCluster, whyNoCluster } from '../../test/e2e/setup/test-cluster.js';
 import { PROJECT_ROOT } from '../../test/support/project.js';
 import { median, medianRatio } from '../statistics.js';
 import { atMost, reported, type Row, skipped } from '../table.js';
-import { runClient } from './chart-rows.js';
 
 /** The last release whose proxies got everything from Secrets. */
 const BASELINE = '4fff9293';
@@ -25,7 +26,7 @@ export async function streamRows(names: readonly [string, string]): Promise<read
   const install = async (checkout: string): Promise<TestCluster> => {
     const cluster = await TestCluster.start();
     clusters.push(cluster);
-    await runClient(cluster, 'chart-client-process.js', 'load', SIZE);
+    await runClient(cluster, 'stream-load-process.js', SIZE);
     await installChartOf(checkout, cluster, 'ingressClass.name=haproxy');
     await cluster.eventually(() => assertStatusesWritten(cluster));
     return cluster;
@@ -58,4 +59,13 @@ function rowsOf([bytesRow, timeRow]: readonly [string, string], now: Measured, b
     atMost(bytesRow, now.bytes / before.bytes, 0.1, `x ${BASELINE}`, bytesNote),
     reported(timeRow, medianRatio(now.times, before.times), `x ${BASELINE}`, timeNote),
   ];
+}
+
+/** Runs a program of this directory in the cluster's network, and returns the JSON that it prints. */
+async function runClient<T>(cluster: TestCluster, file: string, ...args: (string | number)[]): Promise<T> {
+  const program = fileURLToPath(new URL(file, import.meta.url));
+  const { stdout, stderr } = cluster.spawn(process.execPath, [program, ...args.map(String)]);
+  const [output, errors] = await Promise.all([text(stdout), text(stderr)]);
+  if (output === '') throw new Error(`${errors}The cluster's logs are in ${cluster.saveLogs()}`);
+  return JSON.parse(output) as T;
 }

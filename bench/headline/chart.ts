@@ -1,9 +1,9 @@
 // Draws the comparisons with Traefik as an SVG bar chart. Each pair of bars has its own scale.
 import type { Medians, Row } from '../table.js';
 import { COMPARISONS, nameOf } from './comparisons.js';
-import { FIGURES } from './turn.js';
+import { FIGURES } from './figures.js';
 
-const WIDTH = 680;
+const WIDTH = 700;
 const MARGIN = 16;
 const BARS_X = 310;
 const LONGEST_BAR = 280;

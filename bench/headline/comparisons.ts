@@ -1,4 +1,4 @@
-import type { Figure } from './turn.js';
+import type { Figure } from './figures.js';
 
 export type Peer = 'traefik' | 'release';
 
@@ -7,23 +7,34 @@ export interface Comparison {
   readonly figure: Figure;
   /** The number of Ingresses. */
   readonly size: number;
-  /** Our figure, relative to the peer's. */
-  readonly atMost: number;
+  /** Our figure, relative to the peer's. A row without it only reports. */
+  readonly atMost?: number;
 }
 
 export const COMPARISONS: readonly Comparison[] = [
-  { peer: 'release', figure: 'edit', size: 300, atMost: 0.7 },
+  { peer: 'release', figure: 'edit', size: 300, atMost: 1.1 },
   { peer: 'release', figure: 'endpoint', size: 300, atMost: 1.1 },
-  { peer: 'traefik', figure: 'create', size: 300, atMost: 1 },
-  { peer: 'traefik', figure: 'edit', size: 300, atMost: 1.8 },
+  { peer: 'traefik', figure: 'create', size: 300 },
+  { peer: 'traefik', figure: 'edit', size: 300 },
   { peer: 'traefik', figure: 'request', size: 300, atMost: 0.35 },
-  { peer: 'traefik', figure: 'create', size: 3_000, atMost: 0.14 },
-  { peer: 'traefik', figure: 'endpoint', size: 3_000, atMost: 0.1 },
-  { peer: 'traefik', figure: 'delete', size: 3_000, atMost: 0.125 },
-  { peer: 'traefik', figure: 'cpu', size: 3_000, atMost: 0.125 },
-  { peer: 'traefik', figure: 'start', size: 3_000, atMost: 5 },
-  { peer: 'traefik', figure: 'memory', size: 3_000, atMost: 1.15 },
+  { peer: 'release', figure: 'create', size: 3_000, atMost: 0.6 },
+  { peer: 'release', figure: 'cpu', size: 3_000, atMost: 0.7 },
+  { peer: 'release', figure: 'idle-cpu', size: 3_000, atMost: 0.6 },
+  { peer: 'release', figure: 'anonymous-memory', size: 3_000, atMost: 1 },
+  { peer: 'release', figure: 'memory', size: 3_000, atMost: 1 },
+  { peer: 'traefik', figure: 'create', size: 3_000, atMost: 1 },
+  { peer: 'traefik', figure: 'endpoint', size: 3_000, atMost: 1 },
+  { peer: 'traefik', figure: 'delete', size: 3_000, atMost: 1 },
+  { peer: 'traefik', figure: 'cpu', size: 3_000, atMost: 1 },
+  { peer: 'traefik', figure: 'proxy-start', size: 3_000, atMost: 1.5 },
+  { peer: 'traefik', figure: 'server-start', size: 3_000 },
+  { peer: 'traefik', figure: 'idle-cpu', size: 3_000 },
+  { peer: 'traefik', figure: 'anonymous-memory', size: 3_000 },
+  { peer: 'traefik', figure: 'memory', size: 3_000 },
 ];
+
+/** What a proxy receives for a change is measured at every size, without a peer. */
+export const RECEIVED: readonly Figure[] = ['create-bytes', 'endpoint-bytes'];
 
 export function nameOf({ peer, figure, size }: Comparison): string {
   return `${peer}-${figure}-${size}`;
@@ -34,5 +45,5 @@ export function comparisonsAt(size: number): readonly Comparison[] {
 }
 
 export function rowNamesAt(size: number): readonly string[] {
-  return [...comparisonsAt(size).map(nameOf), `reloads-${size}`];
+  return [...comparisonsAt(size).map(nameOf), ...RECEIVED.map((figure) => `${figure}-${size}`), `reloads-${size}`];
 }

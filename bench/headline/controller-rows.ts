@@ -1,77 +1,60 @@
 import { findProgram } from '../../src/check/find-program.js';
-import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
-import { compared, comparedMemory, MIN_PAIRS } from '../comparison.js';
-import { range } from '../creation/applications.js';
-import {
-  type Controller,
-  findTraefik,
-  NO_TRAEFIK,
-  runRendergate,
-  runTraefik,
-  traefikVersion,
-  whyNoDynamicBackends,
-} from '../creation/controllers.js';
-import { GrowingCluster } from '../creation/growing-cluster.js';
+import { whyNoCluster } from '../../test/e2e/setup/test-cluster.js';
+import { PROJECT_ROOT } from '../../test/support/project.js';
+import { compared, comparedMemory, type Pairs, reportedRatio } from '../comparison.js';
+import { findTraefik, NO_TRAEFIK, traefikVersion, whyNoDynamicBackends } from '../creation/controllers.js';
+import { median } from '../statistics.js';
 import { atMost, type Row, skipped } from '../table.js';
-import { type ApiServer, withApiServer } from '../tls/live-cluster.js';
-import { comparisonsAt, nameOf, type Peer, rowNamesAt } from './comparisons.js';
-import { LAST_RELEASE, lastReleaseProgram } from './last-release.js';
-import { FIGURES, measureTurn, type Turn } from './turn.js';
+import { type Comparison, comparisonsAt, nameOf, RECEIVED, rowNamesAt } from './comparisons.js';
+import { runContest, type Side } from './contest.js';
+import { type Figure, FIGURES, valuesOf } from './figures.js';
+import { CHART_RELEASE, chartReleaseCheckout } from './last-release.js';
+import { chartProduct, type Product, traefikProduct } from './products.js';
 
-type Side = 'ours' | Peer;
+const MAX_RECEIVED_KB = 10;
 
-const ROUNDS = MIN_PAIRS;
-const CREATES_PER_TURN = 3;
-const EDITS_PER_TURN = 2;
-
-/** This checkout and its peers take turns on one API server with the same objects. */
-export async function controllerRows(size: number): Promise<readonly Row[]> {
+/**
+ * The installed chart of this checkout beside its peers.
+ * @param ingresses A small number tries out the rows of `size` quickly.
+ */
+export async function controllerRows(size: number, ingresses = size): Promise<readonly Row[]> {
   const skip = (why: string): Row[] => rowNamesAt(size).map((name) => skipped(name, why));
-  const [assets, traefik, tooOld] = [findAssets(), findTraefik(), whyNoDynamicBackends()];
-  if (assets === undefined) return skip(`there is no control plane: ${HOW_TO_GET}`);
+  const [traefik, obstacle] = [findTraefik(), whyNoCluster() ?? whyNoDynamicBackends()];
+  if (obstacle !== undefined) return skip(obstacle);
   if (traefik === undefined) return skip(NO_TRAEFIK);
-  if (tooOld !== undefined) return skip(tooOld);
   if (findProgram('wrk', process.env['PATH']).kind === 'missing') return skip('needs wrk');
 
-  const turns = await withApiServer(assets, (api) => takeTurns(api, size, traefik));
-  const peers = { traefik: `Traefik ${traefikVersion(traefik)}`, release: `release ${LAST_RELEASE.version}` };
-  const rows = comparisonsAt(size).map((comparison): Row => {
-    const { peer, figure } = comparison;
-    const { unit, label } = FIGURES[figure];
-    const samplesOf = (side: Side): number[] => turns[side].flatMap((turn) => turn[figure]);
-    const pairs = { ours: samplesOf('ours'), theirs: samplesOf(peer), unit };
-    const compare = figure === 'memory' ? comparedMemory : compared;
-    return { ...compare(nameOf(comparison), pairs, comparison, label), peer: peers[peer] };
-  });
-  const reloads = turns.ours.reduce((sum, turn) => sum + turn.reloads, 0);
-  return [...rows, atMost(`reloads-${size}`, reloads, 0, 'reloads', 'for new and deleted Ingresses and endpoints')];
-}
-
-async function takeTurns(api: ApiServer, size: number, traefik: string): Promise<Record<Side, Turn[]>> {
-  const start: Record<Side, () => Promise<Controller>> = {
-    ours: () => runRendergate(api, size - 1),
-    release: () => runRendergate(api, size - 1, lastReleaseProgram()),
-    traefik: () => runTraefik(api, size - 1, traefik),
+  const peers = {
+    traefik: { name: `Traefik ${traefikVersion(traefik)}`, product: traefikProduct(traefik) },
+    release: { name: `release ${CHART_RELEASE.version}`, product: chartProduct(chartReleaseCheckout()) },
   };
   const comparisons = comparisonsAt(size);
-  const sides: Side[] = ['ours', ...new Set(comparisons.map(({ peer }) => peer))];
-  const figures = new Set(comparisons.map(({ figure }) => figure));
-  const spare = await new GrowingCluster(api.store).growTo(size, ROUNDS * sides.length * CREATES_PER_TURN);
-  // The first application gets the requests.
-  const unedited = range(1, size - 1);
+  const products = new Map<Side, Product>([['ours', chartProduct(PROJECT_ROOT)]]);
+  for (const { peer } of comparisons) products.set(peer, peers[peer].product);
 
-  const turns: Record<Side, Turn[]> = { ours: [], release: [], traefik: [] };
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const side of sides) {
-      const workload = {
-        created: spare.splice(0, CREATES_PER_TURN),
-        edited: figures.has('edit') ? unedited.splice(0, EDITS_PER_TURN) : [],
-        sendsRequests: figures.has('request') && side !== 'release',
-      };
-      turns[side].push(await measureTurn(api.store, await start[side](), workload));
-    }
-    // A machine that becomes slower then favors no side.
-    sides.reverse();
-  }
-  return turns;
+  const { samples, reloads } = await runContest(products, comparisons, ingresses);
+  const measured = (side: Side, figure: Figure): number[] => valuesOf(samples.get(side) ?? [], figure);
+  const ratios = comparisons.map((comparison): Row => {
+    const { peer, figure } = comparison;
+    const pairs = { ours: measured('ours', figure), theirs: measured(peer, figure), unit: FIGURES[figure].unit };
+    return { ...ratioRow(comparison, pairs), peer: peers[peer].name };
+  });
+  return [
+    ...ratios,
+    ...RECEIVED.map((figure) => receivedRow(figure, size, measured('ours', figure))),
+    atMost(`reloads-${size}`, reloads, 0, 'reloads', 'for new and deleted Ingresses and endpoints'),
+  ];
+}
+
+function ratioRow(comparison: Comparison, pairs: Pairs): Row {
+  const [name, { label, unit }] = [nameOf(comparison), FIGURES[comparison.figure]];
+  if (comparison.atMost === undefined) return reportedRatio(name, pairs, label);
+  const compare = unit === 'MiB' ? comparedMemory : compared;
+  return compare(name, pairs, { atMost: comparison.atMost }, label);
+}
+
+function receivedRow(figure: Figure, size: number, kilobytes: readonly number[]): Row {
+  const { label, unit } = FIGURES[figure];
+  const note = `${label}; median of ${kilobytes.map((value) => value.toFixed(1)).join(', ')}`;
+  return atMost(`${figure}-${size}`, median(kilobytes), MAX_RECEIVED_KB, unit, note);
 }

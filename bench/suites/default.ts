@@ -1,5 +1,4 @@
-import { rowNamesAt } from '../headline/comparisons.js';
-import { buildLastRelease, type Suites } from './suite.js';
+import { buildLastRelease, controllerSuite, type Suites } from './suite.js';
 
 const INSTRUCTION_ROWS = ['ingress', 'compatible', 'route', 'tracing'].map((name) => `instructions-${name}`);
 
@@ -11,17 +10,8 @@ export const DEFAULT_SUITES: Suites = {
     prepare: buildLastRelease,
     run: async () => (await import('../headline/review-rows.js')).reviewRows(),
   },
-  'controllers-300': {
-    rows: rowNamesAt(300),
-    isolated: true,
-    prepare: buildLastRelease,
-    run: async () => (await import('../headline/controller-rows.js')).controllerRows(300),
-  },
-  'controllers-3000': {
-    rows: rowNamesAt(3_000),
-    isolated: true,
-    run: async () => (await import('../headline/controller-rows.js')).controllerRows(3_000),
-  },
+  'controllers-300': controllerSuite(300),
+  'controllers-3000': controllerSuite(3_000),
   instructions: {
     rows: INSTRUCTION_ROWS,
     isolated: true,

@@ -1,4 +1,4 @@
-import { downloadGatewayCrds, type Suites } from './suite.js';
+import { controllerSuite, downloadGatewayCrds, type Suites } from './suite.js';
 
 const CLUSTER_ROWS = ['resident-3000', 'resident-10000'];
 
@@ -148,6 +148,7 @@ export const LONG_SUITES: Suites = {
     rows: STREAM_ROWS,
     run: async () => (await import('../creation/stream-rows.js')).streamRows(STREAM_ROWS),
   },
+  'controllers-10000': controllerSuite(10_000),
   cluster: {
     rows: CLUSTER_ROWS,
     run: async () => (await import('../cluster-rows.js')).clusterRows(CLUSTER_ROWS),

@@ -43,10 +43,6 @@ export const REPORT_SUITES: Suites = {
     prepare: buildLastRelease,
     run: async () => (await import('../tls/shared-secret-rows.js')).sharedSecretRows(),
   },
-  chart: {
-    rows: ['chart-create-300-ms'],
-    run: async () => (await import('../creation/chart-rows.js')).chartRows(),
-  },
   quarantine: {
     rows: ['quarantine-endpoints-200', 'quarantine-edits-200', 'quarantine-restart-checks'],
     run: async () => (await import('../quarantine-rows.js')).quarantineRows(),

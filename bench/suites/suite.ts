@@ -1,3 +1,4 @@
+import { rowNamesAt } from '../headline/comparisons.js';
 import type { Row } from '../table.js';
 
 export interface Suite {
@@ -18,4 +19,13 @@ export async function downloadGatewayCrds(): Promise<void> {
 
 export async function buildLastRelease(): Promise<void> {
   (await import('../headline/last-release.js')).lastReleaseProgram();
+}
+
+/** Its clusters have network namespaces of their own. */
+export function controllerSuite(size: number): Suite {
+  return {
+    rows: rowNamesAt(size),
+    prepare: async () => void (await import('../headline/last-release.js')).chartReleaseCheckout(),
+    run: async () => (await import('../headline/controller-rows.js')).controllerRows(size),
+  };
 }

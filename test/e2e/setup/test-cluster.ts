@@ -80,6 +80,11 @@ export class TestCluster {
     return cluster;
   }
 
+  /** All processes of the cluster descend from this one. */
+  get pid(): number {
+    return this.#node.pid ?? Number.NaN;
+  }
+
   pushImage(reference: string, image: Image): void {
     pushImage(this.directory, reference, image);
   }

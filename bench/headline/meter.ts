@@ -1,0 +1,143 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { V1IngressList } from '@kubernetes/client-node';
+import { until } from '../../test/support/until.js';
+import {
+  askHttp,
+  isServed,
+  type ProxyAddress,
+  timeCreate,
+  timeDelete,
+  timeEndpointChange,
+  timeUntilAll,
+} from '../creation/applications.js';
+import { installedPods, portOf, proxyPods } from '../creation/chart-proxies.js';
+import { cpuMsOf, memoryOf, untilIdle } from '../creation/process-usage.js';
+import { type Manifest, placeOf } from '../data.js';
+import type { KubeStore } from '../kube-store.js';
+import { runWrk } from '../wrk.js';
+import { bytesBetween, containersOf, type Received, receivedBy } from './containers.js';
+import type { Sample } from './figures.js';
+import { timePodStart } from './pod-start.js';
+
+/** The applications' Pods and the new one. They are local addresses of the node. */
+export const POD_RANGE = '10.0.0.0/10';
+const NEW_POD = '10.63.255.1';
+const START_LIMIT_MS = 900_000;
+const STATUS_POLL_MS = 2_000;
+const IDLE_SAMPLE_MS = 5_000;
+
+interface Cost {
+  readonly ms: number;
+  readonly cpuMs: number;
+  /** Of the proxy that received most. */
+  readonly kilobytes: number;
+}
+
+/** Measures the install in one test cluster, from within that cluster's network. Each measurement leaves it idle. */
+export class Meter {
+  constructor(
+    private readonly store: KubeStore,
+    private readonly clusterPid: number,
+  ) {}
+
+  load(objects: readonly Manifest[]): Promise<void> {
+    return this.store.create(objects);
+  }
+
+  async untilStatusesWritten(): Promise<void> {
+    const areWritten = async (): Promise<boolean> => {
+      await sleep(STATUS_POLL_MS);
+      const { items } = await this.store.client.json<V1IngressList>({ path: '/apis/networking.k8s.io/v1/ingresses' });
+      return items.every(({ status }) => status?.loadBalancer?.ingress !== undefined);
+    };
+    await until(areWritten, START_LIMIT_MS, 'an address for each Ingress');
+  }
+
+  async untilServing(last: number): Promise<void> {
+    for (const proxy of await proxyPods(this.store))
+      await until(() => isServed(last, proxy), START_LIMIT_MS, 'the last Ingress');
+    await untilIdle(this.#pids());
+  }
+
+  async create(number: number): Promise<Sample> {
+    const { ms, cpuMs, kilobytes } = await this.#costOf((proxies) => timeCreate(this.store, number, proxies));
+    return { create: ms, cpu: cpuMs, 'create-bytes': kilobytes };
+  }
+
+  async changeEndpoint(number: number): Promise<Sample> {
+    const { ms, kilobytes } = await this.#costOf((proxies) => timeEndpointChange(this.store, number, NEW_POD, proxies));
+    return { endpoint: ms, 'endpoint-bytes': kilobytes };
+  }
+
+  async delete(number: number): Promise<Sample> {
+    const { ms } = await this.#costOf((proxies) => timeDelete(this.store, number, proxies));
+    return { delete: ms };
+  }
+
+  /** Stores an object that turns on cookie affinity for the application, and waits for the cookie. */
+  async edit(number: number, edited: Manifest, cookie: string): Promise<Sample> {
+    const setsCookie = async ({ http, host }: ProxyAddress): Promise<boolean> =>
+      (await askHttp(number, http, host)).cookie?.startsWith(`${cookie}=`) === true;
+    const { ms } = await this.#costOf((proxies) => timeUntilAll(proxies, () => this.store.put(edited), setsCookie));
+    return { edit: ms };
+  }
+
+  /** Requests per second would measure the client and the Pods, which share the machine. */
+  async sendRequests(): Promise<Sample> {
+    const [{ host, http }] = (await proxyPods(this.store)) as [ProxyAddress];
+    const pids = this.#pids();
+    const before = cpuMsOf(pids);
+    const { requests } = await runWrk(`http://${host}:${http}/v0`, ['-H', `Host: ${placeOf(0).host}`]);
+    const cpuMs = cpuMsOf(pids) - before;
+    await untilIdle(pids);
+    return { request: (1000 * cpuMs) / requests };
+  }
+
+  async rest(): Promise<Sample> {
+    const pids = this.#pids();
+    const [before, started] = [cpuMsOf(pids), performance.now()];
+    await sleep(IDLE_SAMPLE_MS);
+    const millicores = (1000 * (cpuMsOf(pids) - before)) / (performance.now() - started);
+    const { mib, anonymousMib } = await memoryOf(pids);
+    return { 'idle-cpu': millicores, memory: mib, 'anonymous-memory': anonymousMib };
+  }
+
+  async timeStart(deployment: string, last: number): Promise<number> {
+    const startMs = await timePodStart(this.store, this.clusterPid, deployment, last);
+    await untilIdle(this.#pids());
+    return startMs;
+  }
+
+  /** Of all proxies so far, by their followers' metrics. */
+  async reloads(): Promise<number> {
+    const counts: number[] = [];
+    for (const pod of await installedPods(this.store)) {
+      const port = portOf(pod, 'follow');
+      if (port === undefined) continue;
+      const metrics = await (await fetch(`http://${pod.status?.podIP}:${port}/metrics`)).text();
+      for (const [, count] of metrics.matchAll(/^rendergate_reloads_total\{.*\} (\d+)$/gm)) counts.push(Number(count));
+    }
+    if (counts.length === 0) throw new Error('no follower reports its reloads');
+    return counts.reduce((sum, count) => sum + count);
+  }
+
+  /** CPU time and bytes count until the install is idle again, so they include what it does in the background. */
+  async #costOf(time: (proxies: ProxyAddress[]) => Promise<number>): Promise<Cost> {
+    const proxies = await proxyPods(this.store);
+    const containers = containersOf(this.clusterPid);
+    const pids = containers.map(({ pid }) => pid);
+    const receivedBefore = proxies.map(({ host }): [string, Received] => [host, receivedBy(host, containers)]);
+    const cpuBefore = cpuMsOf(pids);
+
+    const ms = await time(proxies);
+    await untilIdle(pids);
+
+    const cpuMs = cpuMsOf(pids) - cpuBefore;
+    const bytes = receivedBefore.map(([host, before]) => bytesBetween(before, receivedBy(host, containers)));
+    return { ms, cpuMs, kilobytes: Math.max(...bytes) / 1000 };
+  }
+
+  #pids(): number[] {
+    return containersOf(this.clusterPid).map(({ pid }) => pid);
+  }
+}
