@@ -44,7 +44,7 @@ jobs:
       - name: Build the images
         run: |
           docker build -f deploy/Dockerfile -t example.com/rendergate:test .
-          for tag in f4339e16 4fff9293; do git archive "$tag" | docker build -f deploy/Dockerfile -t "example.com/rendergate:$tag" -; done
-          for tag in test f4339e16 4fff9293; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
+          for tag in f4339e16 4fff9293 9df4003e; do git archive "$tag" | docker build -f deploy/Dockerfile -t "example.com/rendergate:$tag" -; done
+          for tag in test f4339e16 4fff9293 9df4003e; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
       - run: node scripts/setup.mjs --build-only
       - run: node dist/test/node/main.js --kind "$RUNNER_TEMP"

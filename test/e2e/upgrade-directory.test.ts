@@ -11,7 +11,7 @@ import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { until } from '../support/until.js';
-import { acceptedRevisions, buildRelease, LATEST_RELEASE, PROGRAM, RELEASES } from './setup/released.js';
+import { acceptedRevisions, buildRelease, PROGRAM, RELEASE_0_3, RELEASES } from './setup/released.js';
 import { badIngress, ingress, shopObjects } from './shop.js';
 
 describe.each(RELEASES)('upgrading a server outside a cluster from %s', (from) => {
@@ -54,7 +54,7 @@ describe.each(RELEASES)('upgrading a server outside a cluster from %s', (from) =
   });
 });
 
-describe(`a full copy of the configuration of ${LATEST_RELEASE}`, () => {
+describe(`a full copy of the configuration of ${RELEASE_0_3}`, () => {
   const scratch = makeScratch('rg-upgrade-');
   const [config, resources, output] = [scratch.folder('config'), scratch.folder('resources'), scratch.folder('output')];
   afterAll(() => scratch.remove());
@@ -73,7 +73,7 @@ describe(`a full copy of the configuration of ${LATEST_RELEASE}`, () => {
   }
 
   it('opens as the accepted configuration and as compressed files, and again after a rollback', async () => {
-    const release = buildRelease(LATEST_RELEASE);
+    const release = buildRelease(RELEASE_0_3);
     const copy = scratch.folder('copy');
     cpSync(join(release, 'deploy/haproxy'), copy, { recursive: true });
     // Only a configuration of over 1 MiB is compressed.

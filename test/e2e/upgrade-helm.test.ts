@@ -9,7 +9,7 @@ import { PROJECT_ROOT } from '../support/project.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { imageOf } from './setup/images.js';
 import { watchContainerFailures } from './setup/missed-stop.js';
-import { buildRelease, LATEST_RELEASE } from './setup/released.js';
+import { buildRelease, RELEASE_0_3, ROLLBACK_RELEASES } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { checkingThroughout, createApplications, EXEMPT, expectServingAndDenying, unzip } from './setup/upgrades.js';
@@ -59,108 +59,110 @@ async function defaultKeyPin(cluster: TestCluster): Promise<string> {
   return `sha256//${createHash('sha256').update(key).digest('base64')}`;
 }
 
-scenario(`helm upgrade from ${LATEST_RELEASE}, and helm rollback`, (step) => {
-  let address: string;
-  let pin: string;
-  let stateBefore: object;
-  let containerFailures: () => string;
+for (const from of ROLLBACK_RELEASES)
+  scenario(`helm upgrade from ${from}, and helm rollback`, (step) => {
+    let address: string;
+    let pin: string;
+    let stateBefore: object;
+    let containerFailures: () => string;
 
-  async function expectWorking(cluster: TestCluster): Promise<void> {
-    await expectServingAndDenying(cluster, address);
-    const withDefaultKey = ['--insecure', '--pinnedpubkey', pin];
-    expect(await cluster.curl(address, 'https://plain.example.com/', ...withDefaultKey)).toMatch(/^web-/);
-  }
+    async function expectWorking(cluster: TestCluster): Promise<void> {
+      await expectServingAndDenying(cluster, address);
+      const withDefaultKey = ['--insecure', '--pinnedpubkey', pin];
+      expect(await cluster.curl(address, 'https://plain.example.com/', ...withDefaultKey)).toMatch(/^web-/);
+    }
 
-  /** Waits until only Pods of this image run, and one of them leads and has published a change. */
-  async function untilServedBy(cluster: TestCluster, tag: string): Promise<void> {
-    await cluster.eventually(async () => {
-      const { items } = await cluster.get<V1PodList>('pods', NAMESPACE);
-      const { spec } = await cluster.get<V1Lease>('lease', 'rendergate', NAMESPACE);
-      expect(items.map((pod) => pod.spec?.containers[0]?.image)).toEqual(Array(4).fill(`rendergate:${tag}`));
-      expect(spec?.holderIdentity).toMatch(new RegExp(items.map((pod) => pod.metadata?.name).join('|')));
+    /** Waits until only Pods of this image run, and one of them leads and has published a change. */
+    async function untilServedBy(cluster: TestCluster, tag: string): Promise<void> {
+      await cluster.eventually(async () => {
+        const { items } = await cluster.get<V1PodList>('pods', NAMESPACE);
+        const { spec } = await cluster.get<V1Lease>('lease', 'rendergate', NAMESPACE);
+        expect(items.map((pod) => pod.spec?.containers[0]?.image)).toEqual(Array(4).fill(`rendergate:${tag}`));
+        expect(spec?.holderIdentity).toMatch(new RegExp(items.map((pod) => pod.metadata?.name).join('|')));
+      });
+      const origin = `https://${tag}.example.com`;
+      const annotation = `rendergate.dev/cors-allow-origin=${origin}`;
+      await cluster.kubectl(['annotate', '--overwrite', 'ingress', 'plain', '-n', 'shop', annotation]);
+      await cluster.eventually(async () => {
+        expect(await cluster.curl(address, 'http://plain.example.com/', '--head')).toContain(origin);
+      });
+    }
+
+    async function expectSeamless(cluster: TestCluster, command: readonly string[], tag: string): Promise<void> {
+      const disarmedRevisions = await watchWebhooks(cluster);
+
+      await checkingThroughout(
+        () => expectWorking(cluster),
+        async () => {
+          await cluster.helm([...command, NAMESPACE, '--wait', TIMEOUT]);
+          await untilServedBy(cluster, tag);
+        },
+      );
+
+      expect(await disarmedRevisions()).toEqual([]);
+      expect(containerFailures()).toBe('');
+      expect(await storedState(cluster)).toEqual(stateBefore);
+    }
+
+    step('the release serves Ingresses, one of them from quarantine', async (cluster) => {
+      const release = buildRelease(from);
+      cluster.pushImage('rendergate:old', imageOf(release));
+      cluster.pushImage('rendergate:new', imageOf(PROJECT_ROOT));
+      await createApplications(cluster);
+      const install = ['install', 'rendergate', join(release, 'deploy/chart'), NAMESPACE, '--create-namespace'];
+      await cluster.helm([...install, ...VALUES, '--set=image.tag=old', '--wait', TIMEOUT]);
+      await cluster.eventually(async () => {
+        const service = await cluster.get<V1Service>('service', 'rendergate-haproxy', NAMESPACE);
+        address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
+        pin = await defaultKeyPin(cluster);
+        await expectWorking(cluster);
+      });
+
+      const annotation = 'rendergate.dev/timeout-server=5 parsecs';
+      await cluster.kubectl(['annotate', 'ingress', 'quarantined', '-n', EXEMPT, annotation]);
+
+      await cluster.eventually(async () => {
+        stateBefore = await storedState(cluster);
+        expect(stateBefore).toMatchObject({ quarantine: [{ name: 'quarantined', hasVerdict: true }] });
+      });
     });
-    const origin = `https://${tag}.example.com`;
-    const annotation = `rendergate.dev/cors-allow-origin=${origin}`;
-    await cluster.kubectl(['annotate', '--overwrite', 'ingress', 'plain', '-n', 'shop', annotation]);
-    await cluster.eventually(async () => {
-      expect(await cluster.curl(address, 'http://plain.example.com/', '--head')).toContain(origin);
-    });
-  }
 
-  async function expectSeamless(cluster: TestCluster, command: readonly string[], tag: string): Promise<void> {
-    const disarmedRevisions = await watchWebhooks(cluster);
+    step('this version opens the configuration that the release has accepted', async (cluster) => {
+      const config = parseConfigSource(CONFIG_SOURCE.parse(await acceptedConfig(cluster)));
 
-    await checkingThroughout(
-      () => expectWorking(cluster),
-      async () => {
-        await cluster.helm([...command, NAMESPACE, '--wait', TIMEOUT]);
-        await untilServedBy(cluster, tag);
-      },
-    );
-
-    expect(await disarmedRevisions()).toEqual([]);
-    expect(containerFailures()).toBe('');
-    expect(await storedState(cluster)).toEqual(stateBefore);
-  }
-
-  step('the release serves Ingresses, one of them from quarantine', async (cluster) => {
-    const release = buildRelease(LATEST_RELEASE);
-    cluster.pushImage('rendergate:old', imageOf(release));
-    cluster.pushImage('rendergate:new', imageOf(PROJECT_ROOT));
-    await createApplications(cluster);
-    const install = ['install', 'rendergate', join(release, 'deploy/chart'), NAMESPACE, '--create-namespace'];
-    await cluster.helm([...install, ...VALUES, '--set=image.tag=old', '--wait', TIMEOUT]);
-    await cluster.eventually(async () => {
-      const service = await cluster.get<V1Service>('service', 'rendergate-haproxy', NAMESPACE);
-      address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
-      pin = await defaultKeyPin(cluster);
-      await expectWorking(cluster);
+      expect(config.extraContext).toMatchObject({ defaults: { 'timeout server': '77s' } });
     });
 
-    const annotation = 'rendergate.dev/timeout-server=5 parsecs';
-    await cluster.kubectl(['annotate', 'ingress', 'quarantined', '-n', EXEMPT, annotation]);
+    step('the upgrade check names a route that an ignored annotation would close, and stops', async (cluster) => {
+      for (const kind of ['GatewayClass', 'Gateway', 'HTTPRoute']) await cluster.apply(gatewayCrd(kind));
+      await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);
+      const annotations = { 'rendergate.dev/timeout-connect': '5 parsecs' };
+      const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }, { annotations });
+      for (const object of [gatewayClass, gateway('shop', 'edge'), route]) await cluster.apply(object);
 
-    await cluster.eventually(async () => {
-      stateBefore = await storedState(cluster);
-      expect(stateBefore).toMatchObject({ quarantine: [{ name: 'quarantined', hasVerdict: true }] });
+      const upgrade = cluster.helm([...UPGRADE, NAMESPACE, TIMEOUT]);
+
+      await expect(upgrade).rejects.toThrow(/HTTPRoute shop\/web.*FAILS after the upgrade.*the checker refuses it/s);
+      await expect(upgrade).rejects.toThrow('pre-upgrade hooks failed');
+      await cluster.kubectl([
+        'annotate',
+        '--overwrite',
+        'httproute/web',
+        '-n',
+        'shop',
+        'rendergate.dev/timeout-connect=5s',
+      ]);
+    });
+
+    step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
+      containerFailures = watchContainerFailures(cluster, from);
+      await expectSeamless(cluster, UPGRADE, 'new');
+      await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
+    });
+
+    step('so does the rollback', async (cluster) => {
+      await expectSeamless(cluster, ['rollback', 'rendergate', '1'], 'old');
+      const hasReports = from !== RELEASE_0_3;
+      await cluster.eventually(async () => expect((await reports(cluster)) !== '').toBe(hasReports));
     });
   });
-
-  step('this version opens the configuration that the release has accepted', async (cluster) => {
-    const config = parseConfigSource(CONFIG_SOURCE.parse(await acceptedConfig(cluster)));
-
-    expect(config.extraContext).toMatchObject({ defaults: { 'timeout server': '77s' } });
-  });
-
-  step('the upgrade check names a route that an ignored annotation would close, and stops', async (cluster) => {
-    for (const kind of ['GatewayClass', 'Gateway', 'HTTPRoute']) await cluster.apply(gatewayCrd(kind));
-    await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);
-    const annotations = { 'rendergate.dev/timeout-connect': '5 parsecs' };
-    const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }, { annotations });
-    for (const object of [gatewayClass, gateway('shop', 'edge'), route]) await cluster.apply(object);
-
-    const upgrade = cluster.helm([...UPGRADE, NAMESPACE, TIMEOUT]);
-
-    await expect(upgrade).rejects.toThrow(/HTTPRoute shop\/web.*FAILS after the upgrade.*the checker refuses it/s);
-    await expect(upgrade).rejects.toThrow('pre-upgrade hooks failed');
-    await cluster.kubectl([
-      'annotate',
-      '--overwrite',
-      'httproute/web',
-      '-n',
-      'shop',
-      'rendergate.dev/timeout-connect=5s',
-    ]);
-  });
-
-  step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
-    containerFailures = watchContainerFailures(cluster, LATEST_RELEASE);
-    await expectSeamless(cluster, UPGRADE, 'new');
-    await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
-  });
-
-  step('so does the rollback', async (cluster) => {
-    await expectSeamless(cluster, ['rollback', 'rendergate', '1'], 'old');
-    await cluster.eventually(async () => expect(await reports(cluster)).toBe(''));
-  });
-});

@@ -7,15 +7,15 @@ import { parseDocument } from 'yaml';
 import { PROJECT_ROOT } from '../support/project.js';
 import { HAPROXY_IMAGE, imageOf } from './setup/images.js';
 import { watchContainerFailures } from './setup/missed-stop.js';
-import { acceptedRevisions, buildRelease, LATEST_RELEASE, PROGRAM, RELEASES } from './setup/released.js';
+import { acceptedRevisions, buildRelease, PROGRAM, RELEASES, ROLLBACK_RELEASES } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { checkingThroughout, createApplications, EXEMPT, expectServingAndDenying, unzip } from './setup/upgrades.js';
 import { watchWebhooks } from './setup/webhook-events.js';
 
-/** upgrade-helm.test.ts covers LATEST_RELEASE. */
+/** upgrade-helm.test.ts covers ROLLBACK_RELEASES. */
 const INSTALLS = [
-  ...RELEASES.filter((release) => release !== LATEST_RELEASE).map((from) => ({
+  ...RELEASES.filter((release) => !ROLLBACK_RELEASES.includes(release)).map((from) => ({
     title: 'the default install',
     from,
     namespace: 'rendergate',

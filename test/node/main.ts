@@ -10,7 +10,7 @@ import { INCIDENTS } from './incidents.js';
 import { Installation, OWN, type Scenario } from './installation.js';
 import { kindMachine, localMachine } from './machines.js';
 import { prometheusTutorial } from './prometheus-tutorial.js';
-import { BEFORE_STREAM, RELEASE } from './release.js';
+import { UPGRADES } from './release.js';
 import { SCENARIOS } from './scenarios.js';
 import { sharedGatewayGuide } from './shared-gateway.js';
 import { addShop } from './shop.js';
@@ -50,7 +50,7 @@ const STEPS: readonly Step[] = [
     run: (install) => prometheusTutorial(install, directory),
   },
   ...(values.kind ? [] : [SHARED_GATEWAY]),
-  ...Object.entries({ 'upgrade-to-stream': BEFORE_STREAM, upgrade: RELEASE }).map(([name, commit]): Step => ({
+  ...Object.entries(UPGRADES).map(([name, commit]): Step => ({
     name,
     group: 'upgrades',
     image: commit,

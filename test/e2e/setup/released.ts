@@ -4,11 +4,16 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { PROJECT_ROOT } from '../../support/project.js';
 
-/** Release 0.3.0. */
-export const LATEST_RELEASE = 'f4339e16';
+export const RELEASE_0_3 = 'f4339e16';
+
+/** Release 0.5.0. */
+export const LATEST_RELEASE = '9df4003e';
 
 /** The releases that upgrades are tested from, one for each version of the stored formats. */
-export const RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', LATEST_RELEASE, '4fff9293'] as const;
+export const RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', RELEASE_0_3, '4fff9293', LATEST_RELEASE] as const;
+
+/** Those that are installed with Helm, and rolled back to. */
+export const ROLLBACK_RELEASES: readonly string[] = [RELEASE_0_3, LATEST_RELEASE];
 
 /** The built program, in any checkout. */
 export const PROGRAM = 'dist/bin/rendergate.js';
