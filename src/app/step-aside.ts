@@ -21,21 +21,24 @@ export interface StepAsideOptions {
 }
 
 const UPDATE_EVERY_MS = 250;
+/** The readiness checks cost far more than the rest, so only every so many updates run them. */
+const READINESS_EVERY = 4;
 
 /**
  * Closes the connections of a replica that is unready or cannot judge. A Service chooses a replica only for a new
  * connection, so the API server would go on sending its reviews here. An overloaded replica still judges, and keeps them.
  */
 export class StepAside {
-  readonly #timer = setInterval(() => void this.update(), UPDATE_EVERY_MS).unref();
+  readonly #timer = setInterval(() => void this.update(this.#ticks++ % READINESS_EVERY === 0), UPDATE_EVERY_MS).unref();
+  #ticks = 0;
   #isAside = false;
 
   constructor(private readonly options: StepAsideOptions) {}
 
   /** Never rejects. */
-  async update(): Promise<void> {
+  async update(asksReadiness = true): Promise<void> {
     const { drain, log } = this.options;
-    const cause = await this.#whyBroken();
+    const cause = await this.#whyBroken(asksReadiness || this.#isAside);
     const isAside = cause !== undefined && !(await this.#isLastResort());
     if (isAside === this.#isAside) return;
     this.#isAside = isAside;
@@ -48,12 +51,13 @@ export class StepAside {
     clearInterval(this.#timer);
   }
 
-  async #whyBroken(): Promise<string | undefined> {
+  async #whyBroken(asksReadiness: boolean): Promise<string | undefined> {
     const parts = this.options.partsInUse();
     if (parts === undefined) return 'no RenderConfig is in use';
     if (!isWarm(parts)) return 'a full render is not complete';
     if (parts.checker?.problem !== undefined) return 'the checker is unavailable';
     if (parts.checkerHealth.isFailing) return 'the checker gives no verdicts';
+    if (!asksReadiness) return undefined;
     const { checks } = await healthDocument(this.options.ready, undefined);
     const failed = checks.find(({ passes }) => !passes);
     return failed && `the readiness check ${failed.name} fails`;

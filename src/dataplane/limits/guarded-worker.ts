@@ -7,10 +7,13 @@ import { parseStreams } from './streams.js';
 
 /** A batch of commands has to fit in one of HAProxy's buffers. */
 const BATCH_SIZE = 100;
+/** A worker without connections is read in full only at every so many measurements. */
+const IDLE_MEASUREMENTS = 6;
 
 /** One HAProxy worker, as the memory guard reads and instructs it. A method rejects if the worker is gone. */
 export class GuardedWorker {
   readonly #totals = new Map<string, number>();
+  #idleMeasurements = 0;
 
   private constructor(
     private readonly connection: WorkerConnection,
@@ -34,6 +37,13 @@ export class GuardedWorker {
 
   async refresh(): Promise<void> {
     this.info = await this.connection.info();
+    const isIdle = this.info.connections === 0 && !this.info.isStopping;
+    this.#idleMeasurements = isIdle ? (this.#idleMeasurements + 1) % IDLE_MEASUREMENTS : 0;
+  }
+
+  /** It has no transfers, and its totals can wait for a later measurement. */
+  get isIdle(): boolean {
+    return this.#idleMeasurements > 0;
   }
 
   /** By limit, the refusals since the last call. */

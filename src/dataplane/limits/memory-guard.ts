@@ -82,6 +82,7 @@ export class MemoryGuard {
 
   async #read(worker: GuardedWorker): Promise<void> {
     await worker.refresh();
+    if (worker.isIdle) return;
     for (const [limit, count] of await worker.takeRefusals()) this.#refusals.inc({ limit }, count);
     for (const [code, count] of await worker.takeResponses()) this.#responses.inc({ code }, count);
     // The connection would keep a replaced worker from exiting.
@@ -131,7 +132,7 @@ export class MemoryGuard {
     await this.#eachWorker(async (worker) => {
       await worker.refuse(holders);
       await worker.end(ended.filter((stream) => stream.worker === worker));
-      if (growth < FILLING * limit && !unmeasured.has(worker)) await worker.startPeriod();
+      if (growth < FILLING * limit && !unmeasured.has(worker) && !worker.isIdle) await worker.startPeriod();
     });
     this.#refusals.inc({ limit: ENDED }, ended.length);
     if (holders.length + ended.length > 0) this.#report(holders);
