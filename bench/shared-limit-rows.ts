@@ -73,7 +73,7 @@ async function costRow(): Promise<Row> {
   const fleet = await Fleet.start(2, [...objectsOf(pod.port), ...limited]);
   await delay(SETTLE_MS);
   const cpuMs = (): number => cpuMsOf(fleet.proxies.map(({ site }) => site.master.pid));
-  const cpuMsOf = async (host: string): Promise<number> => {
+  const costOf = async (host: string): Promise<number> => {
     const before = cpuMs();
     const sendInTurn = async (client: number): Promise<void> => {
       for (const turn of range(COST.requestsEach)) {
@@ -86,8 +86,8 @@ async function costRow(): Promise<Row> {
   };
   let [shared, local] = [0, 0];
   for (let round = 0; round < COST.rounds; round++) {
-    shared += await cpuMsOf('shared.test');
-    local += await cpuMsOf('local.test');
+    shared += await costOf('shared.test');
+    local += await costOf('local.test');
   }
   for (const { site } of fleet.proxies) await site.stop();
   pod.close();
