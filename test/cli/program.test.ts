@@ -4,6 +4,14 @@ import { program } from '../../src/cli/program.js';
 
 const allCommands = (root = program()) => root.commands.flatMap((command) => [command, ...command.commands]);
 
+it('-o works wherever --output is a format', () => {
+  const formats = allCommands().flatMap(({ options }) =>
+    options.filter(({ flags }) => flags.includes('--output <format>')),
+  );
+  expect(formats.length).toBeGreaterThan(5);
+  expect(formats.filter(({ short }) => short !== '-o')).toEqual([]);
+});
+
 describe('--help', () => {
   it.each(allCommands())('shows examples that parse (command %#)', (command) => {
     let help = '';

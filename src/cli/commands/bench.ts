@@ -39,7 +39,7 @@ export function addBenchCommand(root: Command): void {
     .option('--change <alias>', 'watched resource to change (default: the reviewed one with the most instances)')
     .option('--runs <count>', 'samples of each warm measurement', countUpTo(1_000), 20)
     .option('--compare <file>', 'compare with a report that was saved with --output json')
-    .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (options: BenchOptions, command: Command) => {
       const isGeneratedOnly =

@@ -52,7 +52,9 @@ export function addDiffCommand(root: Command): void {
     )
     .argument('[new]', 'file or directory after the change, or - for stdin')
     .option('--git <old[..new]>', 'compare a Git revision, or else the working tree, with its merge base with old')
-    .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'markdown']).default('text'))
+    .addOption(
+      new Option('-o, --output <format>', 'output format').choices(['text', 'json', 'markdown']).default('text'),
+    )
     .addOption(
       new Option(
         '--fail-on <types>',

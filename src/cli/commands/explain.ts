@@ -22,7 +22,7 @@ export function addExplainCommand(root: Command): void {
     .option('--header <header>', "header of the request, as 'Name: value'; repeatable", repeatable)
     .option('--source <address>', 'IP address of the client, for allow and deny lists');
   withInstall(withKube(command, ['resources', 'gateway', 'gatewayClass']))
-    .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (object: string | undefined, options: ExplainOptions) =>
       (await import('../../tools/explain/explain.js')).explain(object, options),

@@ -27,7 +27,7 @@ export function addHostOwnershipCommand(root: Command): void {
       ]),
     )
     .option('--print-grants', 'print chart values that grant each host to its present owners; the list goes to stderr')
-    .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (options: HostOwnershipOptions) =>
       (await import('../../tools/host-ownership.js')).listViolations(options),

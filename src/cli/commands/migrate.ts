@@ -29,7 +29,7 @@ export function addMigrateCommand(root: Command): void {
       '--configmap <file>',
       "manifests of ingress-nginx's ConfigMap and, for its flags, its Deployment (default with --kube: those in the cluster)",
     )
-    .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (options: MigrateOptions) => (await import('../../tools/migrate/migrate.js')).migrate(options));
   addVerifyCommand(command);

@@ -27,7 +27,7 @@ export function addReviewCommand(root: Command): void {
         .default('UPDATE'),
     )
     .addOption(
-      new Option('--output <format>', 'output format')
+      new Option('-o, --output <format>', 'output format')
         .choices(['text', 'json', 'diff', 'sarif', 'github'])
         .default('text'),
     )

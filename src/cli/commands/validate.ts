@@ -18,7 +18,7 @@ export function addValidateCommand(root: Command): void {
     .option('--filter <text>', 'run only the tests whose name or file name contains this text, ignoring case')
     .option('--watch', 'run again when a file changes')
     .option('--update', 'write snapshots instead of comparing them')
-    .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'junit']).default('text'))
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json', 'junit']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (options: ValidateOptions) => (await import('../../tools/validate/validate.js')).validate(options));
 }
