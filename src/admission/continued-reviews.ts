@@ -34,8 +34,10 @@ interface Kept {
 const MAX_USERS = 4;
 /** Each try keeps its renders. client-go makes eleven, so a change that needs no verdict is admitted before its client gives up. */
 const MAX_TRIES = { required: 22, wanted: 6 };
-/** Without a retry for this long, a review makes room for another. */
-const ABANDONED_MS = 5_000;
+/** The Retry-After of an answer that says `continuing`. */
+const RETRY_MS = 1_000;
+/** Without a retry for this long, a review makes room for another. Two or three tries in a row can go to other replicas. */
+const ABANDONED_MS = 35_000;
 /** Without a retry for this long, a review is dropped. */
 export const KEPT_MS = 120_000;
 
@@ -66,7 +68,9 @@ export class ContinuedReviews {
     kept.askedAt = performance.now();
     const { kind, reason } = judgement.decision;
     const willRetry = need === 'required' ? kind === 'unjudged' : reason === 'continuing';
-    if (willRetry && ++kept.tries < MAX_TRIES[need]) return judgement;
+    kept.tries++;
+    const tries = need === 'wanted' ? triesOnAllReplicas(kept, request) : kept.tries;
+    if (willRetry && tries < MAX_TRIES[need]) return judgement;
     this.#drop(kept);
     return reason === 'continuing' ? GIVEN_UP : judgement;
   }
@@ -134,6 +138,12 @@ export class ContinuedReviews {
     place.leave();
     void judgement.then(() => place.progress.handles.close());
   }
+}
+
+/** The API server can choose a replica for each request. The time since the first shows how many went elsewhere. */
+function triesOnAllReplicas(kept: Kept, { receivedAt, deadline }: ReviewRequest): number {
+  const tryMs = deadline - receivedAt + RETRY_MS;
+  return Math.max(kept.tries, 1 + Math.floor((receivedAt - kept.request.receivedAt) / tryMs));
 }
 
 function continuing({ place }: Attempt, previous?: Decision): Judgement {

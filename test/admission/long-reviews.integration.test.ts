@@ -1,6 +1,8 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { USUAL_COMMAND } from '../../src/config/render-config.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { component, output, renderConfig, site } from '../support/render-config.js';
 import { openRooted } from '../support/runtime-world.js';
 import { byLine, Held, ScriptedChecker } from '../support/scripted-checker.js';
@@ -223,6 +225,44 @@ describe('a check that takes longer than the deadline', () => {
     expect(reviewChecks(checker)[0].signal.aborted).toBe(true);
     const { render } = (await review.mock.results[0].value).render;
     await expect(world.runtime.host.request('files', { render })).rejects.toThrow('not kept any more');
+  });
+});
+
+describe('retries that alternate between replicas', () => {
+  /** client-go makes this many requests. */
+  const CLIENT_TRIES = 11;
+
+  /** Returns a function that makes `world` the next replica. */
+  async function openReplicas(count, options, prepare = (_checker) => undefined) {
+    const replicas = [];
+    for (let at = 0; at < count; at++) {
+      prepare(await open(options));
+      replicas.push(world);
+    }
+    closeAtEnd(() => Promise.all(replicas.filter((one) => one !== world).map((one) => one.close())));
+    let tries = 0;
+    return () => void (world = replicas[tries++ % count]);
+  }
+
+  it('get a verdict, and no replica starts the render again', async () => {
+    const chooseReplica = await openReplicas(2, { readers: READERS });
+    const reply = await untilJudged(() => {
+      chooseReplica();
+      return tryCreate('shared', { line: 'new', spin: true });
+    });
+    expect(reply).toMatchObject({ allowed: true, executed: READERS + 1 });
+    expect(reply.tries).toBeGreaterThan(2);
+  });
+
+  it('admit a change that an outage would admit before its client gives up', async () => {
+    const chooseReplica = await openReplicas(3, {}, (checker) => holdChecksOf(checker, 'global'));
+    const send = () => {
+      chooseReplica();
+      return tryCreate('global', { line: 'tuned' }, { ...HURRIED, failsOpen: true });
+    };
+    const reply = await untilJudged(send, () => sleep(1_000));
+    expect(reply).toMatchObject({ allowed: true, reason: 'unchecked-late' });
+    expect(reply.tries).toBeLessThanOrEqual(CLIENT_TRIES);
   });
 });
 
