@@ -275,7 +275,7 @@ function outputOf(
   output: ConfigDocument['spec']['outputs'][string],
   templates: TemplateLookup,
 ): OutputSpec {
-  const { kind, sensitive, cell, requires, onlyIfReferenced } = output;
+  const { kind, sensitive, cell, requires, onlyIfReferenced, maxBytes } = output;
   const content: OutputSpec['content'] =
     cell === undefined
       ? { from: 'template', template: templates.of({ name, kind }, output, ['spec', 'outputs', name]) }
@@ -287,6 +287,7 @@ function outputOf(
     content,
     ...(requires && { requires }),
     ...(onlyIfReferenced && { onlyIfReferenced }),
+    ...(maxBytes !== undefined && { maxBytes }),
   };
 }
 

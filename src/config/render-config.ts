@@ -169,6 +169,8 @@ export interface OutputSpec {
   readonly sensitive: boolean;
   /** The file is left out unless the template of `haproxy.cfg` writes its name. */
   readonly onlyIfReferenced?: boolean;
+  /** Replaces `render.maxInstanceBytes` for its template. */
+  readonly maxBytes?: number;
   /** Its template does not run, and the file is empty, while one of these watched resources is absent. */
   readonly requires?: readonly string[];
   readonly content:
@@ -270,6 +272,8 @@ export interface HttpOrigin {
   readonly intervalMs: number;
   /** Name of the file that holds the value of its `Authorization` header; its directory is given to the program. */
   readonly credentials?: string | undefined;
+  /** Replaces that of all origins. */
+  readonly maxBytes?: number | undefined;
 }
 
 export interface RenderSettings {

@@ -60,8 +60,8 @@ export async function fetchText(agent: Dispatcher, settings: HttpSettings, call:
 async function follow(agent: Dispatcher, settings: HttpSettings, call: FetchCall): Promise<Fetched> {
   let url = new URL(call.url);
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-    if (settings.origins[url.origin] === undefined)
-      return failed(`it redirects to ${url.origin}, which is not in spec.http.origins`);
+    const origin = settings.origins[url.origin];
+    if (origin === undefined) return failed(`it redirects to ${url.origin}, which is not in spec.http.origins`);
     const answer = await send(agent, url, call);
     if (answer.statusCode === 304 && call.validators.page === url.href) {
       await answer.body.dump();
@@ -70,7 +70,7 @@ async function follow(agent: Dispatcher, settings: HttpSettings, call: FetchCall
     }
     const { location } = answer.headers;
     if (!REDIRECTS.has(answer.statusCode) || typeof location !== 'string')
-      return await read(answer, url, settings.maxBytes);
+      return await read(answer, url, origin.maxBytes ?? settings.maxBytes);
     await answer.body.dump();
     if (!URL.canParse(location, url.href)) return failed('it redirects to an invalid URL');
     url = new URL(location, url);
@@ -120,7 +120,8 @@ async function read(answer: Dispatcher.ResponseData, url: URL, maxBytes: number)
     chunks.push(chunk);
     bytes += chunk.length;
     // Leaving the loop closes the connection.
-    if (bytes > maxBytes) return failed(`it is longer than ${maxBytes} bytes (spec.http.maxBytes)`);
+    if (bytes > maxBytes)
+      return failed(`it is longer than ${maxBytes} bytes (maxBytes of spec.http, or of this origin)`);
   }
   if (encoding !== 'identity') return failed('the response is compressed, which was not requested');
   const text = new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(chunks));

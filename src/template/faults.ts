@@ -61,15 +61,16 @@ export class FieldFault extends TemplateFault {
   }
 }
 
-/** An instance exceeds render.maxInstanceBytes. */
+/** An instance or an output exceeds its size limit. */
 export class SizeFault extends TemplateFault {
   constructor(
     action: 'writes' | 'contributes',
     limit: number,
     /** A sample of the output, to find the field that it came from. It can contain Secret data. */
     readonly values: readonly string[],
+    setting = 'render.maxInstanceBytes',
   ) {
-    super(`${action} more than ${limit} characters; the limit is render.maxInstanceBytes`);
+    super(`${action} more than ${limit} characters; the limit is ${setting}`);
   }
 }
 

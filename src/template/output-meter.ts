@@ -19,7 +19,11 @@ export class OutputMeter {
   #counted: Map<unknown, number> | undefined;
   #values: string[] | undefined;
 
-  constructor(private readonly limit: number) {}
+  /** @param setting The field that messages name, if it is not the usual one. */
+  constructor(
+    private readonly limit: number,
+    private readonly setting?: string,
+  ) {}
 
   /** Counts the text of an escaping tag. */
   value(text: string): string {
@@ -117,6 +121,6 @@ export class OutputMeter {
   }
 
   #refuse(): never {
-    throw new SizeFault('writes', this.limit, this.#values ?? []);
+    throw new SizeFault('writes', this.limit, this.#values ?? [], this.setting);
   }
 }

@@ -1,6 +1,7 @@
 import { controllerName, isController } from '../config/resources/controller-resources.js';
 import {
   displacedName,
+  type OutputSpec,
   type RenderConfig,
   type SnippetSpec,
   type TemplateSource,
@@ -82,6 +83,7 @@ export class TemplateHost {
   /** Whether a bindings template alone reads `extraContext`, so that the graph knows all that depends on it. */
   readonly contextIsTracked: boolean;
   readonly #snippets: ReadonlyMap<string, SnippetSpec>;
+  readonly #outputs = new Map<TemplateSource, OutputSpec>();
   readonly #modules: ModuleLoader;
   /** Set by rawLines(): what a tenant wrote as raw configuration is never checked together with others' changes. */
   rawLinesUsed = false;
@@ -103,6 +105,8 @@ export class TemplateHost {
     const optional = new Set(config.watchedResources.filter((one) => one.optional).map(({ alias }) => alias));
     const needed = (requires: readonly string[]): string[] => requires.filter((alias) => optional.has(alias));
     this.#snippets = new Map(config.snippets.map((one) => [one.name, { ...one, requires: needed(one.requires) }]));
+    for (const output of config.outputs)
+      if (output.content.from === 'template') this.#outputs.set(output.content.template, output);
     this.#extraContext = deepFrozen(config.extraContext);
     this.#bound = this.#boundValues();
     this.#modules = new ModuleLoader(compartment, config.modules ?? [], compiled, (kind) => this.#helpersFor(kind));
@@ -158,7 +162,7 @@ export class TemplateHost {
     this.#io = io;
     this.#call = call;
     this.#running = template;
-    this.#meter = new OutputMeter(this.maxBytes);
+    this.#meter = this.#meterFor(template);
     try {
       const text = this.#load(template, kind)(call);
       this.#meter.finish(text);
@@ -170,6 +174,15 @@ export class TemplateHost {
     } finally {
       this.#io = undefined;
     }
+  }
+
+  #meterFor(template: TemplateSource): OutputMeter {
+    const output = this.#outputs.get(template);
+    if (output === undefined) return new OutputMeter(this.maxBytes);
+    return new OutputMeter(
+      output.maxBytes ?? this.maxBytes,
+      'maxBytes of this output, or else render.maxInstanceBytes',
+    );
   }
 
   /** Where the error that a run of the template has thrown comes from: a module, a snippet, or the template itself. */

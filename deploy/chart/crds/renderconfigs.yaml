@@ -467,6 +467,11 @@ spec:
                       onlyIfReferenced:
                         type: boolean
                         nullable: true
+                      maxBytes:
+                        minimum: 1024
+                        maximum: 268435456
+                        type: integer
+                        nullable: true
                       whenAnySetting:
                         type: array
                         items:
@@ -651,6 +656,10 @@ spec:
                           credentials:
                             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$
                             type: string
+                          maxBytes:
+                            minimum: 1
+                            maximum: 67108864
+                            type: integer
                         x-kubernetes-preserve-unknown-fields: true
                     timeout:
                       description: From 100ms to 30s.

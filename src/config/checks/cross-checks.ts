@@ -273,6 +273,8 @@ function checkOutputs(spec: Spec, names: KnownNames, diagnostics: Diagnostics): 
         [...path, 'onlyIfReferenced'],
         `applies only to a single file that ${MAIN_FILE} can name; remove it`,
       );
+    if (output.maxBytes !== undefined && output.cell !== undefined)
+      diagnostics.add([...path, 'maxBytes'], 'applies only to an output with a template; remove it');
     if (output.cell !== undefined) checkDirectory(name, output, names, diagnostics);
     else if (name.endsWith('/')) {
       diagnostics.addToName(path, 'ends with "/", so it needs a cell whose values are its files');

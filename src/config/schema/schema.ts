@@ -187,6 +187,7 @@ const output = z.strictObject({
   kind: z.enum(OUTPUT_KINDS),
   sensitive: z.boolean().default(false),
   onlyIfReferenced: z.boolean().optional(),
+  maxBytes: whole(1_024, 256 * MIB, 'bytes').optional(),
   whenAnySetting,
   requires,
   cell: z.strictObject({ group: text, name: text }).optional(),
@@ -248,6 +249,8 @@ const origin = z.string().superRefine((value, context) => {
   context.addIssue(`${shown(value)} is not an origin such as https://lists.example.org or http://lists.infra:8080`);
 });
 
+const contentBytes = whole(1, 64 * MIB, 'bytes');
+
 const http = z.strictObject({
   origins: z.record(
     origin,
@@ -256,12 +259,13 @@ const http = z.strictObject({
         .strictObject({
           interval: duration('1s', '24h').prefault('1m'),
           credentials: word(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'name of a file without its folder').optional(),
+          maxBytes: contentBytes.optional(),
         })
         .prefault({}),
     ),
   ),
   timeout: duration('100ms', '30s').prefault('5s'),
-  maxBytes: whole(1, 64 * MIB, 'bytes').default(MIB),
+  maxBytes: contentBytes.default(MIB),
 });
 
 /** `spec.http` of a document that has none. */

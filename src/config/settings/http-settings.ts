@@ -14,9 +14,9 @@ export function httpOf(
   const implied = providerOrigins(extraContext).map((origin): [string, HttpOrigin] => [origin, PROVIDER_ORIGIN]);
   if (given === undefined && implied.length === 0) return undefined;
   const { origins, timeout: timeoutMs, maxBytes } = given ?? defaultHttp();
-  const listed = Object.entries(origins).map(([origin, { interval, credentials }]): [string, HttpOrigin] => [
+  const listed = Object.entries(origins).map(([origin, { interval, ...rest }]): [string, HttpOrigin] => [
     origin,
-    { intervalMs: interval, credentials },
+    { intervalMs: interval, ...rest },
   ]);
   return { origins: Object.fromEntries([...implied, ...listed]), timeoutMs, maxBytes };
 }
