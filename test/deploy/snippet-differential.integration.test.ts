@@ -5,6 +5,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { codeBlocks } from '../docs/pages.js';
 import { freePorts } from '../support/free-ports.js';
 import { secret } from '../support/objects.js';
 import { makeScratch } from '../support/scratch.js';
@@ -210,6 +211,7 @@ const others = [
     nginx: { 'server-snippet': 'allow 127.0.0.3; deny all; rewrite ^/in/(.*) /$1;' },
   }),
   site('names', { nginx: { 'server-snippet': 'underscores_in_headers on; chunked_transfer_encoding on;' } }),
+  site('events', { nginx: { 'configuration-snippet': codeBlocks('docs/tasks/event-streams.md').at(-1)?.text ?? '' } }),
   site('slow', { nginx: { 'configuration-snippet': 'if ($request_uri ~ "^/(a+)+b") { return 404; }' } }),
 ];
 const proxy = await openGatewaySite([...baseObjects(application.port), ...ingresses, ...others], {
@@ -294,6 +296,10 @@ it.each([
   ['slow.test', `/${'a'.repeat(40)}cb`, 403],
 ])('a rewrite or a condition opens nothing: %s%s', async (host, path, status) => {
   expect((await send({ host, path, from: '127.0.0.3' }, proxy.ingressPort)).status).toBe(status);
+});
+
+it("serves an Ingress with the manual's snippet for event streams", async () => {
+  expect((await send({ host: 'events.test', path: '/' }, proxy.ingressPort)).status).toBe(200);
 });
 
 it("a server-snippet's rules apply to a sibling only on the snippet's host", async () => {

@@ -107,7 +107,7 @@ const DIRECTIVES: Record<string, Directive> = {
 /** Statements that change no response: HAProxy behaves like this already, or they only concern NGINX's logs. */
 const NO_EFFECT = [
   /^proxy_http_version 1\.1$/,
-  /^(chunked_transfer_encoding on|proxy_redirect off|proxy_pass_header Server)$/,
+  /^(chunked_transfer_encoding (on|off)|proxy_redirect off|proxy_pass_header Server)$/,
   /^(proxy_(buffers|busy_buffers_size|max_temp_file_size)|client_body_buffer_size)( \d+[kKmM]?)+$/,
   /^proxy_(request_)?buffering off$/,
   /^proxy_(cache off|cache_bypass .+)$/,
