@@ -31,8 +31,15 @@ jobs:
 
   # The step "node" of .ci/long needs cgroup v1. The runners have cgroup v2, Docker and kind.
   node:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest and the newest version in docs/reference/support.md. A node image needs the release of kind that it was built for.
+        include:
+          - { kubernetes: v1.30.13, kind: v0.29.0 }
+          - { kubernetes: v1.37.0, kind: v0.33.0 }
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -41,10 +48,14 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
+      - run: GOBIN="$RUNNER_TEMP/bin" go install sigs.k8s.io/kind@${{ matrix.kind }} && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - name: Build the images
         run: |
           docker build -f deploy/Dockerfile -t example.com/rendergate:test .
           for tag in f4339e16 4fff9293 9df4003e; do git archive "$tag" | docker build -f deploy/Dockerfile -t "example.com/rendergate:$tag" -; done
           for tag in test f4339e16 4fff9293 9df4003e; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
       - run: node scripts/setup.mjs --build-only
+      - run: node dist/test/node/kind-tutorial.js
       - run: node dist/test/node/main.js --kind "$RUNNER_TEMP"
+        env:
+          KIND_NODE_IMAGE: kindest/node:${{ matrix.kubernetes }}

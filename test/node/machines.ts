@@ -54,6 +54,7 @@ export function localMachine(directory: string, archives: readonly string[], nod
 
 export function kindMachine(directory: string, archives: readonly string[]): Machine {
   const name = 'rendergate-test';
+  const nodeImage = process.env['KIND_NODE_IMAGE'];
   const container = `${name}-control-plane`;
   const nodes = [container, `${name}-worker`];
   const env = { ...process.env, KUBECONFIG: join(directory, 'kubeconfig') };
@@ -77,6 +78,7 @@ export function kindMachine(directory: string, archives: readonly string[]): Mac
         '5m',
         '--config',
         join(PROJECT_ROOT, 'test/node/kind.yaml'),
+        ...(nodeImage === undefined ? [] : ['--image', nodeImage]),
       );
       run('kubectl', 'taint', 'node', container, 'node-role.kubernetes.io/control-plane-');
       exists = true;

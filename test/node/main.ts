@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { findAssets } from '../e2e/setup/assets.js';
 import { CHART_SCENARIOS } from './chart-scenarios.js';
 import { Comparison } from './comparison.js';
+import { firstIngressTutorial } from './first-ingress.js';
 import { INCIDENTS } from './incidents.js';
 import { Installation, OWN, type Scenario } from './installation.js';
 import { kindMachine, localMachine } from './machines.js';
@@ -59,10 +60,17 @@ const STEPS: readonly Step[] = [
   ...Object.entries(SCENARIOS).map(([name, run]) => ({ name, group: 'operations', run })),
 ];
 
-const known = new Set(STEPS.flatMap(({ group, name }) => [group, name]));
+/** It needs a cluster without an install, so it is not among the steps. On kind, kind-tutorial.ts runs the page. */
+const FIRST_INGRESS = 'first-ingress';
+
+function isChosen(...names: string[]): boolean {
+  return chosen.length === 0 || names.some((name) => chosen.includes(name));
+}
+
+const known = new Set([FIRST_INGRESS, ...STEPS.flatMap(({ group, name }) => [group, name])]);
 const unknown = chosen.find((name) => !known.has(name));
 if (unknown !== undefined) throw new Error(`no scenario ${unknown}; choose from ${[...known].join(', ')}`);
-const steps = STEPS.filter(({ name, group }) => chosen.length === 0 || chosen.includes(name) || chosen.includes(group));
+const steps = STEPS.filter(({ name, group }) => isChosen(name, group));
 
 const assets = findAssets();
 if (assets !== undefined) process.env['PATH'] = `${dirname(assets.apiserver)}:${process.env['PATH']}`;
@@ -73,7 +81,6 @@ const machine = values.kind ? kindMachine(directory, archives) : localMachine(di
 const install = new Installation(machine);
 
 async function installAnew(): Promise<string> {
-  await machine.start();
   await install.deploy();
   await install.addTenants();
   await addShop(install);
@@ -95,6 +102,9 @@ async function recordFailure(error: unknown): Promise<string> {
 }
 
 try {
+  await machine.start();
+  if (!values.kind && isChosen(FIRST_INGRESS, 'tutorials'))
+    await report(FIRST_INGRESS, () => firstIngressTutorial(install, directory));
   await report('install', installAnew);
   for (const { name, run } of steps) {
     await report(name, () => run(install).catch(recordFailure));
