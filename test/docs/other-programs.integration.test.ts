@@ -35,6 +35,25 @@ it('has the NGINX configuration of the manual', () => {
   expect(read('docs/guides/other-checker.md')).toContain(read('examples/nginx/rendergate.yaml'));
 });
 
+(has('nginx') && has('perl') && process.platform === 'linux' ? it : it.skip).each([
+  ['127.0.0.1:18080', /^FAIL[^]*Permission denied/],
+  ['unix:sites.sock', /^PASS/],
+])("in the chart's sandbox, checks an NGINX that listens on %s", async (address, result) => {
+  const scratch = makeScratch();
+  closeAtEnd(() => scratch.remove());
+  save(scratch.path, 'sites.test.yaml', read('examples/nginx/sites.test.yaml'));
+  const config = read('examples/nginx/rendergate.yaml')
+    .replace('127.0.0.1:18080', address)
+    .replace(
+      '[nginx, ',
+      `[perl, ${join(PROJECT_ROOT, 'deploy/no-network.pl')}, ${findProgram('nginx', process.env['PATH']).path}, `,
+    );
+  save(scratch.path, 'rendergate.yaml', config);
+
+  const { stdout } = await rendergate(['validate', '--config', scratch.path]);
+  expect(stdout).toMatch(result);
+});
+
 (has('promtool') ? describe : describe.skip)('alert rules that promtool checks', () => {
   const template = `- name: <%= item.metadata.namespace + '/' + item.metadata.name %>
   rules:
