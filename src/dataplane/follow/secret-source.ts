@@ -23,7 +23,7 @@ const NO_INDEX =
 
 /** Reads occurrences from the published Secrets. */
 export class SecretSource implements OccurrenceSource {
-  readonly reflector: Reflector;
+  reflector: Reflector;
   /** Whether there is an index Secret. */
   exists = false;
   /** Why it cannot be used. */
@@ -33,20 +33,19 @@ export class SecretSource implements OccurrenceSource {
 
   constructor(
     private readonly options: PublishedSecrets,
-    onChange: () => void,
+    private readonly onChange: () => void,
   ) {
-    const { client, namespace, secret, log } = options;
-    this.#client = honorRetryAfter(client);
-    this.reflector = followObject<Secret>({
-      client,
-      log,
-      untilListed: 'nothing is read from these Secrets',
-      object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: secret, namespace },
-      onObject: (object) => {
-        this.#read(object);
-        onChange();
-      },
-    });
+    this.#client = honorRetryAfter(options.client);
+    this.reflector = this.#newReflector();
+  }
+
+  /** Ends the watch, and forgets the index, which would become stale. The new `reflector` can be started later. */
+  pause(): Promise<void> {
+    const previous = this.reflector;
+    this.reflector = this.#newReflector();
+    this.#index = undefined;
+    this.problem = undefined;
+    return previous.close();
   }
 
   /** The last valid index. */
@@ -62,6 +61,22 @@ export class SecretSource implements OccurrenceSource {
     const { namespace, secret } = this.options;
     const path = `/api/v1/namespaces/${namespace}/secrets/${partName(secret, digest)}`;
     return fieldOf(await this.#client.json<Secret>({ path, signal }), 'part');
+  }
+
+  #newReflector(): Reflector {
+    const { client, namespace, secret, log } = this.options;
+    const reflector = followObject<Secret>({
+      client,
+      log,
+      untilListed: 'nothing is read from these Secrets',
+      object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: secret, namespace },
+      onObject: (object) => {
+        if (reflector !== this.reflector) return;
+        this.#read(object);
+        this.onChange();
+      },
+    });
+    return reflector;
   }
 
   #read(secret: Secret | undefined): void {

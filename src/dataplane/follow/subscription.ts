@@ -1,4 +1,5 @@
 import { currentVersion } from '../../cluster/client/list-objects.js';
+import type { Reflector } from '../../cluster/watch/reflector.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import type { Heartbeat } from '../publish/heartbeat.js';
 import type { OccurrenceIndex } from '../publish/published-occurrence.js';
@@ -43,6 +44,8 @@ export class Subscription {
   readonly #logged = new LogDeduplicator();
   #stored: OccurrenceIndex | undefined;
   #leaderStreamedAt = -Infinity;
+  #isRunning = false;
+  #watchesIndex = false;
 
   constructor(private readonly options: SubscriptionOptions) {
     const { timeoutMs, identity, copy, apply, log } = options;
@@ -91,11 +94,11 @@ export class Subscription {
 
   /** Why the Secrets cannot be watched. */
   get apiProblem(): string | undefined {
-    return this.#secrets.reflector.problem;
+    return this.#apiWatch.problem;
   }
 
   get isForbidden(): boolean {
-    return this.follower.isForbidden || this.#secrets.reflector.lacksPermission;
+    return this.follower.isForbidden || this.#apiWatch.lacksPermission;
   }
 
   /** Undefined if none was ever seen. Servers before 0.3 do not show themselves. */
@@ -128,8 +131,9 @@ export class Subscription {
   }
 
   start(): void {
+    this.#isRunning = true;
     this.#stream.start();
-    this.#secrets.reflector.start();
+    this.#watchIndexWithoutLeader();
     this.#heartbeats.reflector.start();
   }
 
@@ -139,6 +143,7 @@ export class Subscription {
   }
 
   async close(): Promise<void> {
+    this.#isRunning = false;
     clearInterval(this.#timer);
     this.#storage.close();
     const parts = [this.follower, this.#stream, this.#secrets.reflector, this.#heartbeats.reflector];
@@ -147,6 +152,10 @@ export class Subscription {
 
   get #hasLeader(): boolean {
     return this.#stream.pool.leaders.length > 0;
+  }
+
+  get #apiWatch(): Reflector {
+    return this.#watchesIndex ? this.#secrets.reflector : this.#heartbeats.reflector;
   }
 
   /** DNS names a deleted server for up to half a minute, which is no fault. */
@@ -204,7 +213,18 @@ export class Subscription {
     if (usesTable) await this.#stream.refreshEndpoints(signal);
   }
 
+  /** Each event of that watch has the whole index, which grows with the cluster. A leader sends only its changes. */
+  #watchIndexWithoutLeader(): void {
+    const isNeeded = !this.#hasLeader;
+    if (!this.#isRunning || isNeeded === this.#watchesIndex) return;
+    this.#watchesIndex = isNeeded;
+    this.#stored = undefined;
+    if (isNeeded) this.#secrets.reflector.start();
+    else void this.#secrets.pause();
+  }
+
   #update(): void {
+    this.#watchIndexWithoutLeader();
     this.#confirmation?.update();
     this.follower.refresh();
     const problem = this.#streamWarning;

@@ -40,9 +40,9 @@ beforeEach(async () => {
 
   answerPart = (response, part) => response.end(JSON.stringify({ data: { part: part.toString('base64') } }));
   api = await FakeApiServer.start();
-  api.lists.push((response, query, request) => {
+  api.lists.push(async (response, query, request) => {
     const name = query.get('fieldSelector')?.split('=')[1];
-    if (name === undefined) return answerPart(response, leader.publisher.part(request.url.slice(-64)));
+    if (name === undefined) return answerPart(response, await leader.publisher.part(request.url.slice(-64)));
     list(1, [secretNamed(name)])(response, query, request);
   });
   api.watches.push(watch());
@@ -186,6 +186,33 @@ it('does not let a request that the API server never answers hold up a new leade
   await publish(standby, 'second');
   await runs('second');
   expect(history()).toEqual(['second']);
+});
+
+it('watches the index Secret only while no leader is connected', async () => {
+  let open = 0;
+  api.watches.splice(0, 1, (response, query) => {
+    watch()(response);
+    if (query.get('fieldSelector') !== 'metadata.name=published') return;
+    open++;
+    response.once('close', () => open--);
+  });
+  leader.term = undefined;
+  await start();
+  await runs('first');
+  await until(() => open === 1);
+
+  standby.term = 2;
+  await publish(standby, 'second');
+  await runs('second');
+  await until(() => open === 0);
+
+  leader.stream.close();
+  leader.term = 3;
+  await publish(leader, 'third');
+  leader.stored.splice(0, Infinity, leader.publisher.index);
+  standby.stream.close();
+  await runs('third');
+  expect(history()).toEqual(['first', 'second', 'third']);
 });
 
 describe('after a restart', () => {
