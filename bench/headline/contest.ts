@@ -60,7 +60,9 @@ export async function runContest(
     );
     await step('rest', () => Promise.all(neededFor('idle-cpu', 'memory', 'anonymous-memory').map(measureRest)));
     const starting = neededFor('proxy-start', 'server-start');
-    await step('starts', () => inTurns(starting, range(0, ROUNDS), (one) => measureStarts(one, size - 1)));
+    await step('starts', () =>
+      inTurns(starting, range(0, ROUNDS), (one, round) => measureStarts(one, round, size - 1)),
+    );
     return { samples: new Map(contestants.map(({ side, samples }) => [side, samples])), reloads };
   } finally {
     await Promise.all(contestants.map(({ site }) => site.cluster.stop()));
@@ -103,9 +105,11 @@ async function measureRest({ site, samples }: Contestant): Promise<void> {
   for (let round = 0; round < ROUNDS; round++) samples.push(await site.call('rest'));
 }
 
-async function measureStarts({ product, site }: Contestant, last: number): Promise<Sample> {
+async function measureStarts({ product, site }: Contestant, round: number, last: number): Promise<Sample> {
   const { proxyDeployment, serverDeployment } = product;
   const proxyMs = await site.call('timeStart', proxyDeployment, last);
+  // That row has no bound, so it needs no pairs.
+  if (round > 0) return { 'proxy-start': proxyMs };
   const serverMs = serverDeployment === undefined ? proxyMs : await site.call('timeStart', serverDeployment, last);
   return { 'proxy-start': proxyMs, 'server-start': serverMs };
 }
