@@ -1,3 +1,4 @@
+import type { OutputSpec, TemplateSource } from '../config/render-config.js';
 import { SizeFault } from './faults.js';
 import { type SafeText, safeText, textOf } from './safe-text.js';
 
@@ -123,4 +124,17 @@ export class OutputMeter {
   #refuse(): never {
     throw new SizeFault('writes', this.limit, this.#values ?? [], this.setting);
   }
+}
+
+/** Makes the meter for one run of a template. An output can have a limit of its own. */
+export function meterFactory(outputs: readonly OutputSpec[], limit: number): (template: TemplateSource) => OutputMeter {
+  const outputLimits = new Map<TemplateSource, number>();
+  for (const { content, maxBytes = limit } of outputs)
+    if (content.from === 'template') outputLimits.set(content.template, maxBytes);
+
+  return (template) => {
+    const outputLimit = outputLimits.get(template);
+    if (outputLimit === undefined) return new OutputMeter(limit);
+    return new OutputMeter(outputLimit, 'maxBytes of this output, or else render.maxInstanceBytes');
+  };
 }

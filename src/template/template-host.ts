@@ -1,7 +1,6 @@
 import { controllerName, isController } from '../config/resources/controller-resources.js';
 import {
   displacedName,
-  type OutputSpec,
   type RenderConfig,
   type SnippetSpec,
   type TemplateSource,
@@ -17,7 +16,7 @@ import { HELPERS } from './helpers.js';
 import { httpRequest } from './http-request.js';
 import { formatWord, interpolate, type TemplateKind } from './interpolate.js';
 import { ModuleLoader } from './modules/module-loader.js';
-import { OutputMeter } from './output-meter.js';
+import { meterFactory, OutputMeter } from './output-meter.js';
 import { checkRawLines } from './raw-lines.js';
 import { safeText, textOf, type SafeText } from './safe-text.js';
 import { type TemplateCall, type TemplateIo, type TextCall, type TracePiece, TRAFFIC_KINDS } from './template-io.js';
@@ -83,7 +82,7 @@ export class TemplateHost {
   /** Whether a bindings template alone reads `extraContext`, so that the graph knows all that depends on it. */
   readonly contextIsTracked: boolean;
   readonly #snippets: ReadonlyMap<string, SnippetSpec>;
-  readonly #outputs = new Map<TemplateSource, OutputSpec>();
+  readonly #meterFor: (template: TemplateSource) => OutputMeter;
   readonly #modules: ModuleLoader;
   /** Set by rawLines(): what a tenant wrote as raw configuration is never checked together with others' changes. */
   rawLinesUsed = false;
@@ -100,13 +99,12 @@ export class TemplateHost {
     private readonly compartment: TemplateCompartment,
     private readonly config: RenderConfig,
     private readonly compiled: CompiledTemplates,
-    private readonly maxBytes: number,
+    maxBytes: number,
   ) {
     const optional = new Set(config.watchedResources.filter((one) => one.optional).map(({ alias }) => alias));
     const needed = (requires: readonly string[]): string[] => requires.filter((alias) => optional.has(alias));
     this.#snippets = new Map(config.snippets.map((one) => [one.name, { ...one, requires: needed(one.requires) }]));
-    for (const output of config.outputs)
-      if (output.content.from === 'template') this.#outputs.set(output.content.template, output);
+    this.#meterFor = meterFactory(config.outputs, maxBytes);
     this.#extraContext = deepFrozen(config.extraContext);
     this.#bound = this.#boundValues();
     this.#modules = new ModuleLoader(compartment, config.modules ?? [], compiled, (kind) => this.#helpersFor(kind));
@@ -174,15 +172,6 @@ export class TemplateHost {
     } finally {
       this.#io = undefined;
     }
-  }
-
-  #meterFor(template: TemplateSource): OutputMeter {
-    const output = this.#outputs.get(template);
-    if (output === undefined) return new OutputMeter(this.maxBytes);
-    return new OutputMeter(
-      output.maxBytes ?? this.maxBytes,
-      'maxBytes of this output, or else render.maxInstanceBytes',
-    );
   }
 
   /** Where the error that a run of the template has thrown comes from: a module, a snippet, or the template itself. */

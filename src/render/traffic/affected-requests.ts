@@ -83,7 +83,10 @@ function withListenersBelow({ index }: Router, entryPoints: readonly string[], h
 }
 
 function* requestsOfHandoff(router: Router, { entryPoint, host, path, to }: HandoffRecord): Generator<Requests> {
-  if (path !== undefined) return yield { entryPoint, host, path, pathType: 'exact' };
+  if (path !== undefined) {
+    yield { entryPoint, host, path, pathType: 'exact' };
+    return;
+  }
   yield* requestsAt(router, entryPoint, host);
   for (const target of [to.http, to.https]) {
     for (const name of withListenersBelow(router, [target], host)) yield* requestsAt(router, target, name);
