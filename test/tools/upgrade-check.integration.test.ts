@@ -98,11 +98,11 @@ it('only warns with --best-effort if it cannot read the cluster', async () => {
   });
 });
 
-it('lists only annotations that apply to routes, and that the upgrade guide names', () => {
-  const guide = readFileSync(join(PROJECT_ROOT, 'docs/guides/upgrade.md'), 'utf8');
+it('lists only annotations that apply to routes, and that the changelog names', () => {
+  const changelog = readFileSync(join(PROJECT_ROOT, 'CHANGELOG.md'), 'utf8');
   const names = ANNOTATION_CHANGES.flatMap(({ effects }) => Object.keys(effects));
   const isNamed = (name: string): boolean =>
-    [name, name.replace(/\w+$/, '*')].some((one) => guide.includes(`\`${one}\``));
+    [name, name.replace(/\w+$/, '*')].some((one) => changelog.includes(`\`${one}\``));
 
   expect(ALL_ROWS.filter((row) => row.appliesToRoutes).map(({ name }) => name)).toEqual(expect.arrayContaining(names));
   expect(names.filter((name) => !isNamed(name))).toEqual([]);

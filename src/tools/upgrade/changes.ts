@@ -1,4 +1,4 @@
-// The annotations that a release has begun to apply to kinds which ignored them. docs/guides/upgrade.md has the same list.
+// The annotations that a release has begun to apply to kinds which ignored them. CHANGELOG.md has the same list.
 
 export interface AnnotationChange {
   /** The first release that applies them. */
