@@ -23,6 +23,9 @@ const ORDER = 7;
 /** Every pair of features meets in this many histories, counted from the seed 1. */
 export const BLOCK = ORDER * (ORDER + 1);
 
+/** A passthrough Ingress serves only without siblings, which chance alone brings about too rarely for one block. */
+const PASSTHROUGH_EVERY = 3;
+
 export interface Step {
   readonly what: string;
   readonly state: State;
@@ -72,7 +75,7 @@ export function historyOf(seed: number, rounds: number): Step[] {
   const author = new Author(seed);
   const steps = [author.start()];
   for (let round = 1; round <= rounds; round++) {
-    const first = author.change();
+    const first = (round === 1 && seed % PASSTHROUGH_EVERY === 0 && author.beginPassthrough()) || author.change();
     author.roll(first.touched);
     const second = (round === rounds && author.endPassthrough()) || author.change();
     const both = { ...second, what: `new Pods, and ${second.what}`, touched: [...first.touched, ...second.touched] };
@@ -158,6 +161,12 @@ class Author {
       'new Pods',
       routes.map((route) => ({ ...route, rollouts: route.rollouts + 1 })),
     );
+  }
+
+  /** Undefined unless one tenant has all Ingresses of the host. */
+  beginPassthrough(): Step | undefined {
+    const ingresses = this.#state.routes.filter((route) => isIngress(route) && route.tenant !== OUTSIDER);
+    return new Set(ingresses.map(({ tenant }) => tenant)).size === 1 ? this.#passIngress() : undefined;
   }
 
   /** All histories do this together, so that the proxy loses its last passthrough host. */
