@@ -61,8 +61,8 @@ interface Setup {
 const nativeIngress = flaggerIngress('haproxy', 'rendergate.dev');
 const compatibleIngress = flaggerIngress('nginx', 'nginx.ingress.kubernetes.io');
 const WITH_TEMPLATES: Setup[] = [
-  { name: 'flagger-ingress', routing: nativeIngress, checks: flaggerTemplates, LATENCY_LIMIT_MS },
-  { name: 'flagger-route', routing: flaggerRoute, checks: flaggerTemplates, LATENCY_LIMIT_MS },
+  { name: 'flagger-ingress', routing: nativeIngress, checks: flaggerTemplates },
+  { name: 'flagger-route', routing: flaggerRoute, checks: flaggerTemplates },
   { name: 'argo-ingress', routing: argoIngress, checks: argoTemplate },
   { name: 'argo-route', routing: argoRoute, checks: argoTemplate },
 ];
@@ -71,16 +71,18 @@ const WITH_BUILT_INS: Setup[] = [
   { name: 'compatible-class', routing: compatibleIngress, checks: flaggerBuiltIns },
 ];
 
-const ports = Object.fromEntries(
-  await Promise.all(Object.entries(RELEASES).map(async ([name, answer]) => [name, await listen(createServer(answer))])),
-) as Record<Release, number>;
-
-function application({ name, routing }: Setup, release: Release): object[] {
+/**
+ * Node accepts one connection for each server in a turn of the event loop. On a busy machine, a server that all releases
+ * shared would keep connections waiting for seconds, and a good canary would really be slow.
+ */
+async function application({ name, routing }: Setup, release: Release): Promise<object[]> {
   const namespace = `${name}-${release}`;
+  const stablePort = await listen(createServer(RELEASES.good));
+  const canaryPort = await listen(createServer(RELEASES[release]));
   return [
     namespaceObject(namespace),
-    ...['web', 'web-primary'].flatMap((stable) => service(namespace, stable, ports.good)),
-    ...service(namespace, 'web-canary', ports[release]),
+    ...['web', 'web-primary'].flatMap((stable) => service(namespace, stable, stablePort)),
+    ...service(namespace, 'web-canary', canaryPort),
     ...routing(namespace, release === 'idle' ? 0 : 50),
   ];
 }
@@ -106,12 +108,13 @@ async function sendRequests(port: number, host: string): Promise<void> {
 async function samplesOf(setups: Setup[], releases: Release[], settings: object): Promise<string[]> {
   const site = await LiveSite.create();
   const listener = { ...HTTP_LISTENER, port: site.ports.gateway, allowedRoutes: { namespaces: { from: 'All' } } };
+  const applications = setups.flatMap((setup) => releases.map((release) => application(setup, release)));
   const objects = [
     ingressClass,
     compatibleClassNamed('nginx'),
     gatewayClass,
     gateway('edge', 'public', [listener]),
-    ...setups.flatMap((setup) => releases.flatMap((release) => application(setup, release))),
+    ...(await Promise.all(applications)).flat(),
   ];
   await site.start(await site.render(objects, settings), { RENDERGATE_MASTER_SOCKET: site.socket });
 
