@@ -40,10 +40,10 @@ alone() {
 
 # together COUNT NAME...: runs those that were chosen, COUNT at a time. Each prints its output when it ends.
 together() {
-  local name running=0
+  local name
   for name in "${@:2}"; do
     is_chosen "$name" || continue
-    if [ "$running" -lt "$1" ]; then running=$((running + 1)); else wait -n; fi
+    while [ "$(jobs -pr | wc -l)" -ge "$1" ]; do wait -n; done
     {
       "run_$name" >"$state/$name.log" 2>&1
       cat "$state/$name.log"
