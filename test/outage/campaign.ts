@@ -129,7 +129,10 @@ export class Campaign {
       this.install.times.ms(LIMITS.recovery) + START_MS,
       500,
     );
-    if (findings.length > 0) throw new Error(`the install is not healthy: ${findings.join(' | ')}`);
+    if (findings.length > 0) {
+      const servers = this.install.servers.map(({ name, server }) => `the main thread of ${name} ${server.condition}`);
+      throw new Error(`the install is not healthy: ${[...findings, ...servers].join(' | ')}`);
+    }
     for (const traffic of this.#traffic) traffic.guarantees = HEALTHY;
   }
 

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import type { PodNetwork } from '../e2e/setup/node/network.js';
 
 export const PROCESS_MODES = ['dead', 'frozen'] as const;
@@ -30,6 +30,15 @@ export class PodProcess {
     if (this.#mode === 'dead') this.#child = this.#start();
     if (this.#mode === 'frozen') this.#signal('SIGCONT');
     this.#mode = undefined;
+  }
+
+  /** Tells a crash, an endless loop and a wait for the disk apart. */
+  get condition(): string {
+    const { pid, exitCode, signalCode } = this.#child;
+    const ending = exitCode ?? signalCode;
+    if (ending !== null) return `ended with ${ending}`;
+    const read = (file: string): string => readFileSync(`/proc/${pid}/task/${pid}/${file}`, 'utf8');
+    return `is ${/^State:\s*(.*)/m.exec(read('status'))?.[1]} in ${read('wchan')}`;
   }
 
   #start(): ChildProcess {
