@@ -1,6 +1,11 @@
+import { fileURLToPath } from 'node:url';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+import { useCompileCache } from '../../dist/src/util/compile-cache.js';
 import { unmetNeed } from './machine-limits.mjs';
+
+// As in the program, a render thread then starts without parsing its bundle.
+useCompileCache(fileURLToPath(new URL('../../dist/bin', import.meta.url)));
 
 /** Built-ins that no test replaces. Date is not among them, because fake timers do. */
 const BUILT_INS = 'Array, JSON, Map, Math, Number, Object, Reflect, Set, String, Symbol, WeakMap';

@@ -2,17 +2,21 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Suites of many processes, the longest first: begun last, one would keep a single worker busy at the end. */
 const LONG = [
-  ...['upgrade', 'helm', 'apply', 'workloads', 'takeover', 'operations', 'tutorial', 'rolling'].map(
+  ...['upgrade', 'upgrade-helm', 'operations', 'apply', 'helm', 'workloads', 'arming', 'follow', 'takeover'].map(
     (name) => `e2e/${name}`,
   ),
-  'e2e/faults',
   'cases/cases.integration',
+  'tools/diff/reach.integration',
   'app/iterations/fallback.integration',
   'differential/differential.integration',
   'docs/examples.integration',
   'fuzz/fuzz.integration',
   'deploy/released-overrides.integration',
   'mistakes/settings.integration',
+  'mistakes/references.integration',
+  'tools/diff/gate.integration',
+  'deploy/heavy-traffic.integration',
+  'install/chart.integration',
   'config/damage.property.integration',
   'tools/validate/shipped.integration',
   'golden/golden',
