@@ -8,7 +8,7 @@ import { atMost, type Row, skipped } from '../table.js';
 import { type Comparison, comparisonsAt, nameOf, RECEIVED, rowNamesAt } from './comparisons.js';
 import { runContest, type Side } from './contest.js';
 import { type Figure, FIGURES, valuesOf } from './figures.js';
-import { CHART_RELEASE, chartReleaseCheckout } from './last-release.js';
+import { LAST_RELEASE, lastReleaseCheckout } from './last-release.js';
 import { chartProduct, type Product, traefikProduct } from './products.js';
 
 const MAX_RECEIVED_KB = 10;
@@ -26,7 +26,7 @@ export async function controllerRows(size: number, ingresses = size): Promise<re
 
   const peers = {
     traefik: { name: `Traefik ${traefikVersion(traefik)}`, product: traefikProduct(traefik) },
-    release: { name: `release ${CHART_RELEASE.version}`, product: chartProduct(chartReleaseCheckout()) },
+    release: { name: `release ${LAST_RELEASE.version}`, product: chartProduct(lastReleaseCheckout()) },
   };
   const comparisons = comparisonsAt(size);
   const products = new Map<Side, Product>([['ours', chartProduct(PROJECT_ROOT)]]);

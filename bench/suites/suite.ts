@@ -25,7 +25,7 @@ export async function buildLastRelease(): Promise<void> {
 export function controllerSuite(size: number): Suite {
   return {
     rows: rowNamesAt(size),
-    prepare: async () => void (await import('../headline/last-release.js')).chartReleaseCheckout(),
+    prepare: buildLastRelease,
     run: async () => (await import('../headline/controller-rows.js')).controllerRows(size),
   };
 }
