@@ -2,6 +2,7 @@ import type { ServerHttp2Stream } from 'node:http2';
 import { linesOf } from '../../cluster/watch/watch-lines.js';
 import { type FollowerReport, parseFollowerReport } from '../follow/followers.js';
 import { deltaOf } from './delta.js';
+import { endSession } from './end-session.js';
 import { lineOf, type ServerState, SILENT_INTERVALS, type WatchQuery } from './messages.js';
 
 /** A server's end of one follower's watch. */
@@ -40,7 +41,7 @@ export class FollowerWatch {
     } finally {
       clearInterval(sending);
       clearTimeout(silence);
-      session?.destroy();
+      await endSession(session);
     }
   }
 

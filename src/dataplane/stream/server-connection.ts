@@ -9,6 +9,7 @@ import { type OccurrenceIndex, parseIndex } from '../publish/published-occurrenc
 import type { HostAndPort } from './address.js';
 import { SERVER_NAME, type StreamTls } from './credentials.js';
 import { withDelta } from './delta.js';
+import { endSession } from './end-session.js';
 import {
   lineOf,
   type ServerState,
@@ -124,7 +125,7 @@ export class ServerConnection {
     } finally {
       clearTimeout(silence);
       clearInterval(reporting);
-      session.destroy();
+      await endSession(session);
       // The session would wait for the server to close its side.
       socket.destroy();
     }
