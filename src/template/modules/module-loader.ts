@@ -9,10 +9,13 @@ import type { TemplateKind } from '../interpolate.js';
 export const BUILTIN_EXPORTS: readonly string[] = [...Object.keys(HELPERS), 'text', 'lines', 'fmt', 'rawLines'];
 
 type Bindings = Readonly<Record<string, unknown>>;
+/** Each call runs the module's top level again, and returns its exports. */
+type Program = (bindings: Bindings) => Bindings;
 
 /** Evaluates each module on first use, once per output kind: the kind decides how `text` quotes values. */
 export class ModuleLoader {
   readonly #compiled: ReadonlyMap<string, CompiledTemplate | undefined>;
+  readonly #programs = new Map<string, Program>();
   readonly #loaded = new Map<string, Bindings>();
 
   constructor(
@@ -76,7 +79,8 @@ export class ModuleLoader {
   #evaluate(name: string, kind: TemplateKind): Bindings {
     const compiled = this.#compiled.get(name);
     if (compiled === undefined) throw new TemplateFault(`unknown module ${shown(name)}`);
-    const run = this.compartment.evaluate(compiled.program) as (bindings: Bindings) => Bindings;
+    const run = this.#programs.get(name) ?? (this.compartment.evaluate(compiled.program) as Program);
+    this.#programs.set(name, run);
     return run({
       ...this.compartment.globals,
       __modules: this.importsOf(compiled, kind),
