@@ -7,6 +7,7 @@ import type { Manifest } from '../data.js';
 import { tlsIngress } from '../tls/data.js';
 import { tlsSecretWithKey } from '../tls/own-key.js';
 import { rsaKeys } from '../tls/rsa-keys.js';
+import { untilAuditsStarted } from './audits.js';
 import type { Comparison, Peer } from './comparisons.js';
 import type { Figure, Sample } from './figures.js';
 import { MeteredCluster } from './metered-cluster.js';
@@ -55,6 +56,7 @@ export async function runContest(
       return peers.length === 0 ? [] : contestants.filter(({ side }) => side === 'ours' || peers.includes(side));
     };
     await step('edits', () => inTurns(neededFor('edit'), range(1, ROUNDS), measureEdit));
+    await step('audits', () => Promise.all(contestants.map(untilSettled)));
     await step('requests', () =>
       inTurns(neededFor('request'), range(0, ROUNDS), ({ site }) => site.call('sendRequests')),
     );
@@ -99,6 +101,12 @@ async function measureEdit({ product, site }: Contestant, number: number): Promi
   // The other products' turns may be shorter than the reload interval.
   if (product.serverDeployment !== undefined) await sleep(QUIET_MS);
   return site.call('edit', number, product.withAffinity(number, cookie), cookie);
+}
+
+async function untilSettled({ site }: Contestant): Promise<void> {
+  await site.call('untilIdle');
+  await untilAuditsStarted(site.cluster);
+  await site.call('untilIdle');
 }
 
 async function measureRest({ site, samples }: Contestant): Promise<void> {

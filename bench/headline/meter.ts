@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { V1IngressList } from '@kubernetes/client-node';
+import type { V1Ingress, V1IngressList } from '@kubernetes/client-node';
 import { until } from '../../test/support/until.js';
 import {
   askHttp,
@@ -22,6 +22,7 @@ import { timePodStart } from './pod-start.js';
 /** The applications' Pods and the new one. They are local addresses of the node. */
 export const POD_RANGE = '10.0.0.0/10';
 const NEW_POD = '10.63.255.1';
+const NETWORKING = '/apis/networking.k8s.io/v1';
 const START_LIMIT_MS = 900_000;
 const STATUS_POLL_MS = 2_000;
 const IDLE_SAMPLE_MS = 5_000;
@@ -45,10 +46,19 @@ export class Meter {
   }
 
   async untilStatusesWritten(): Promise<void> {
+    const { client } = this.store;
+    const lacksAddress = ({ status }: V1Ingress): boolean => status?.loadBalancer?.ingress === undefined;
+    let pending: V1Ingress | undefined;
+    // A list of all of them takes CPU from the installs, so one Ingress stands for the rest.
     const areWritten = async (): Promise<boolean> => {
       await sleep(STATUS_POLL_MS);
-      const { items } = await this.store.client.json<V1IngressList>({ path: '/apis/networking.k8s.io/v1/ingresses' });
-      return items.every(({ status }) => status?.loadBalancer?.ingress !== undefined);
+      if (pending !== undefined) {
+        const path = `${NETWORKING}/namespaces/${pending.metadata?.namespace}/ingresses/${pending.metadata?.name}`;
+        if (lacksAddress(await client.json<V1Ingress>({ path }))) return false;
+      }
+      const { items } = await client.json<V1IngressList>({ path: `${NETWORKING}/ingresses` });
+      pending = items.findLast(lacksAddress);
+      return pending === undefined;
     };
     await until(areWritten, START_LIMIT_MS, 'an address for each Ingress');
   }
@@ -57,6 +67,10 @@ export class Meter {
     for (const proxy of await proxyPods(this.store))
       await until(() => isServed(last, proxy), START_LIMIT_MS, 'the last Ingress');
     await untilIdle(this.#pids());
+  }
+
+  untilIdle(): Promise<void> {
+    return untilIdle(this.#pids());
   }
 
   async create(number: number): Promise<Sample> {
