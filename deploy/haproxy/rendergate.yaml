@@ -665,7 +665,7 @@ spec:
       whenAnyPathExists: ["$.spec.tls[*]"]
       templateFile: ingress/tls/served.eta
       consumes: [routing]
-      optionalConsumes: [shared-tls]
+      optionalConsumes: [shared-tls, shared-hosts]
       effects: [publishValue, recordEvent, declareTraffic]
     crt-list:
       sources: [ingresses]
@@ -907,7 +907,7 @@ spec:
       group: host-certificates
       kind: text
       templateFile: shared-gateway/chosen.eta
-      consumes: [routing, shared-tls]
+      consumes: [routing, shared-tls, shared-hosts]
       effects: [publishValue, declareTraffic]
     shared-crt-list:
       sources: [gateways, listenersets]

@@ -158,18 +158,21 @@ describe('the certificates', () => {
     const ca = await makeCa('clients');
     client = await sign(ca, 'alice');
     const tls = (secretName: string, host: string) => ({ tls: [{ secretName, hosts: [host] }] });
+    const setHosts = ['set', 'shop', 'moved', 'waits'].map((label) => `${label}.example.com`);
     const objects = [
       ...base,
       tlsSecret('shop/own', await issue('own wildcard', ['*.example.com'])),
-      tlsSecret('shop/set', await issue('set', ['set.example.com', 'shop.example.com'], { rsa: true })),
+      tlsSecret('shop/set', await issue('set', setHosts, { rsa: true })),
       secret('shop/ca', { 'ca.crt': ca.cert }),
       ingressFor('shop', 'shop.example.com', '/', {}, tls('shop', 'shop.example.com')),
       ingressFor('copy', 'copy.example.com', '/', {}, tls('own', '*.example.com')),
       ingressFor('locked', 'locked.example.com', '/', { 'auth-tls-secret': 'ca' }, tls('own', 'locked.example.com')),
       routeFor('locked', 'locked.example.com'),
+      ingressFor('moved', 'moved.example.com', '/', PREFER, tls('own', 'moved.example.com')),
+      routeFor('moved', 'moved.example.com'),
+      ingressFor('waits', 'waits.example.com', '/', PREFER, tls('own', 'waits.example.com')),
       listenerSet('shop/set', [
-        https('set', 'set.example.com', 'set'),
-        https('shop', 'shop.example.com', 'set'),
+        ...setHosts.map((host, index) => https(`set-${index}`, host, 'set')),
         https('locked', 'locked.example.com', 'own'),
       ]),
     ];
@@ -182,6 +185,8 @@ describe('the certificates', () => {
     ['set.example.com', 'set'],
     ['shop.example.com', 'shop'],
     ['copy.example.com', 'own wildcard'],
+    ['moved.example.com', 'set'],
+    ['waits.example.com', 'own wildcard'],
   ])('give %s that of: %s', async (host, expected) => {
     expect(await commonName(host)).toBe(expected);
   });

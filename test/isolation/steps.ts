@@ -192,12 +192,12 @@ async function renew({ world, random }: Context): Promise<void> {
 
 async function edit({ world, random }: Context): Promise<void> {
   await world.publish({ choices: someEdit(world, random) });
-  if (world.hasSharedGateway) await move(world, random);
+  if (world.hasSharedGateway) await move(world);
 }
 
-/** A host moves from its Ingress to a route and back. It must lose no request, and keep its allow list. */
-async function move(world: World, random: Random): Promise<void> {
-  for (const stage of ['both', random.pick(['route', 'route preferred'] as const), 'both'] as const)
+/** A host moves from its Ingress to a route and back, in both ways. It must lose no request, and keep its allow list. */
+async function move(world: World): Promise<void> {
+  for (const stage of ['both', 'route preferred', 'both', 'route', 'both'] as const)
     await world.publish({ choices: { stage }, focus: [MOVED_HOST] });
 }
 

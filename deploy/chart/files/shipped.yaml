@@ -823,6 +823,7 @@ spec:
         - routing
       optionalConsumes:
         - shared-tls
+        - shared-hosts
       effects:
         - publishValue
         - recordEvent
@@ -1249,6 +1250,7 @@ spec:
       consumes:
         - routing
         - shared-tls
+        - shared-hosts
       effects:
         - publishValue
         - declareTraffic

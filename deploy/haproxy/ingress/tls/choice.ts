@@ -4,7 +4,7 @@ import type { Rank } from '../../common/cells.js';
 import { namespaceOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
 import type { Instance } from '../../common/instance.js';
-import { listenerCertificates } from '../../features/shared-gateway/cells.js';
+import { isLeftToRoutes, listenerCertificates } from '../../features/shared-gateway/cells.js';
 import { type Candidate, candidateOf, FIT, type Fit, fitOf, isStandIn } from '../../tls/certificate-choice.js';
 import { certificateFile } from '../../tls/certificates.js';
 import { leafOf } from '../../tls/secret.js';
@@ -23,12 +23,13 @@ export type Offer = {
   yieldsToDefault?: true;
 };
 
-/** The certificate that fits best. Of equal ones, the shared Gateway's wins unless an Ingress has a rule for the name. */
+/** The certificate that fits best. Of equal ones, the shared Gateway's wins unless an Ingress gets the name's requests. */
 export function chooseOffer(instance: Chooser, name: string): Offer | undefined {
   const ofIngresses = ingressOffer(instance, name);
   const ofGateway = gatewayOffer(instance, name);
   if (!ofGateway || !ofIngresses) return ofGateway ?? ofIngresses;
-  const [preferred, other] = serverOf(instance, name) ? [ofIngresses, ofGateway] : [ofGateway, ofIngresses];
+  const isOfIngress = serverOf(instance, name) !== undefined && !isLeftToRoutes(instance, name);
+  const [preferred, other] = isOfIngress ? [ofIngresses, ofGateway] : [ofGateway, ofIngresses];
   return preferred.fit === FIT.outOfDate && isNewcomer(other, preferred) ? preferred : bestOf([preferred, other]);
 }
 
