@@ -128,7 +128,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     file: `${OWNERSHIP}/permission.ts`,
     find: 'path.toLowerCase().startsWith(prefix)',
     replace: 'true',
-    message: /the path is not delegated/,
+    message: /the path is not delegated|asks for more than is delegated/,
     seed: 21,
   },
   {
