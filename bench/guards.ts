@@ -20,5 +20,7 @@ export function withGuard(row: Row): Row {
   if (guard === undefined || value === null || bound === null) return row;
   // As with any bound, a timing misses its guard only if its whole interval does.
   const lowest = interval?.[0] ?? value;
-  return { ...row, bound: `<= ${guard}`, ok: lowest <= guard, target: bound, meetsTarget: row.ok === true };
+  // A wide interval does not show that a target is met, so the value itself has to meet it.
+  const meetsTarget = value <= Number(bound.replace('<=', ''));
+  return { ...row, bound: `<= ${guard}`, ok: lowest <= guard, target: bound, meetsTarget };
 }

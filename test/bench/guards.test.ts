@@ -23,6 +23,13 @@ it('judges a guarded timing by its interval', () => {
   expect(timing(0.1, 0.1, 0.2, 0.3)).toMatchObject({ ok: false, interval: expect.any(Array) });
 });
 
+it('does not call a target met because a timing is noisy', () => {
+  const timing = (...ours) =>
+    withGuard(compared('release-create-3000', { ours, theirs: [1, 1, 1, 1], unit: 'ms' }, { atMost: 0.6 }, 'note'));
+  expect(timing(0.4, 0.9, 0.9, 1)).toMatchObject({ value: 0.9, ok: true, meetsTarget: false });
+  expect(timing(0.4, 0.5, 0.5, 1)).toMatchObject({ value: 0.5, ok: true, meetsTarget: true });
+});
+
 it('leaves other rows and skipped rows as they are', () => {
   const rows = [atMost('burst-checker-runs', 16, 15, 'x', 'note'), skipped('instructions-ingress', 'no Valgrind')];
   expect(rows.map(withGuard)).toEqual(rows);
