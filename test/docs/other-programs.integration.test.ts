@@ -42,11 +42,13 @@ it('has the NGINX configuration of the manual', () => {
   const scratch = makeScratch();
   closeAtEnd(() => scratch.remove());
   save(scratch.path, 'sites.test.yaml', read('examples/nginx/sites.test.yaml'));
+  // Under root, the checker runs as another user, who may be unable to read the checkout.
+  save(scratch.path, 'no-network.pl', read('deploy/no-network.pl'));
   const config = read('examples/nginx/rendergate.yaml')
     .replace('127.0.0.1:18080', address)
     .replace(
       '[nginx, ',
-      `[perl, ${join(PROJECT_ROOT, 'deploy/no-network.pl')}, ${findProgram('nginx', process.env['PATH']).path}, `,
+      `[perl, ${join(scratch.path, 'no-network.pl')}, ${findProgram('nginx', process.env['PATH']).path}, `,
     );
   save(scratch.path, 'rendergate.yaml', config);
 

@@ -96,6 +96,10 @@ describe('a checker in a container of its own', () => {
   beforeAll(() => {
     if (process.getuid?.() !== 0 || process.platform !== 'linux' || !existsSync(PERL))
       throw new Error('This test needs Linux, perl, and root to start processes as other users');
+    if (spawnSync('test', ['-r', CLI], SERVER).status !== 0)
+      throw new Error(
+        `This test runs ${CLI} as other users, who cannot read it. Clone into a folder that they can enter.`,
+      );
   });
 
   it('judges with the real HAProxy; killed, it is away, and judges again when it is back', async () => {
