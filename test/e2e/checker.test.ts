@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { copyConfig } from '../cases/config-copy.js';
 import type { LogLines } from '../support/log-lines.js';
-import { CLI, PROJECT_ROOT } from '../support/project.js';
+import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { collectLog, type ServeProcess, startServe } from '../support/server.js';
 import { base64, CANARY, ingress, type Reply, readReply, reviewOf, shopObjects } from './shop.js';
@@ -17,6 +17,8 @@ const CHECKER = { uid: 65_533, gid: 65_533 };
 
 const PERL = '/usr/bin/perl';
 
+/** A copy of the package, because those users may be unable to read the checkout. */
+let installed: string;
 let scratch: Scratch;
 let config: string;
 let servers: ServeProcess[];
@@ -51,6 +53,7 @@ afterEach(async () => {
   scratch.remove();
 });
 
+const cli = (): string => join(installed, 'dist/bin/rendergate.js');
 const socket = (): string => join(scratch.path, 'socket/checker.sock');
 
 /** A folder that only the user of `serve` can enter. */
@@ -68,8 +71,8 @@ interface Running {
 async function startChecker(): Promise<Running> {
   const tmp = scratch.folder('checker-tmp', 0o700);
   chownSync(tmp, CHECKER.uid, CHECKER.gid);
-  const program = [process.execPath, CLI, 'checker', '--socket', socket(), '--config', config];
-  const child = spawn(PERL, [join(PROJECT_ROOT, 'deploy/no-network.pl'), ...program], {
+  const program = [process.execPath, cli(), 'checker', '--socket', socket(), '--config', config];
+  const child = spawn(PERL, [join(installed, 'deploy/no-network.pl'), ...program], {
     env: { PATH: process.env['PATH'], TMPDIR: tmp },
     stdio: ['ignore', 'pipe', 'pipe'],
     ...CHECKER,
@@ -83,23 +86,23 @@ async function startChecker(): Promise<Running> {
 async function serve(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<ServeProcess> {
   const server = await startServe({
     ...{ config, resources: join(scratch.path, 'resources'), output: join(own('out'), 'output') },
-    ...{ tmp: own('tmp'), certs: own('certs'), user: SERVER, env, args },
+    ...{ cli: cli(), tmp: own('tmp'), certs: own('certs'), user: SERVER, env, args },
   });
   servers.push(server);
   return server;
 }
 
 const probed = (): number | null =>
-  spawnSync(process.execPath, [CLI, 'checker', '--socket', socket(), '--probe']).status;
+  spawnSync(process.execPath, [cli(), 'checker', '--socket', socket(), '--probe']).status;
 
 describe('a checker in a container of its own', () => {
   beforeAll(() => {
     if (process.getuid?.() !== 0 || process.platform !== 'linux' || !existsSync(PERL))
       throw new Error('This test needs Linux, perl, and root to start processes as other users');
-    if (spawnSync('test', ['-r', CLI], SERVER).status !== 0)
-      throw new Error(
-        `This test runs ${CLI} as other users, who cannot read it. Clone into a folder that they can enter.`,
-      );
+
+    installed = makeScratch().path;
+    for (const part of ['package.json', 'dist/bin', 'deploy'])
+      cpSync(join(PROJECT_ROOT, part), join(installed, part), { recursive: true });
   });
 
   it('judges with the real HAProxy; killed, it is away, and judges again when it is back', async () => {
