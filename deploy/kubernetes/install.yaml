@@ -1940,6 +1940,9 @@ spec:
               # 8,000 connections for each GiB, of which clients get three quarters. Each can need two files.
               maxconn=$(min $((memory / 1048576 * 8000 / 1024)) 160000) files=$(ulimit -Hn)
               [ "$files" = unlimited ] || maxconn=$(min "$maxconn" $((files * 9 / 20)))
+              # HAProxy raises this limit to the size of its table of files, but never lowers it. With a higher limit, a command
+              # from the master can get a file beyond that table while all sockets are in use, and the worker crashes.
+              ulimit -Sn 64
               threads=$(min $((request > 2 ? 2 * request : 4)) "$(min "$cpus" 64)")
               export HAPROXY_MEMORY="$memory" RENDERGATE_MAXCONN="$maxconn" RENDERGATE_THREADS="$threads"
 

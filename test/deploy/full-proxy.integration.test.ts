@@ -30,7 +30,7 @@ describe('start-haproxy.sh', () => {
     const print = 'echo $RENDERGATE_MAXCONN $RENDERGATE_THREADS';
     const script = [join(PROJECT_ROOT, 'deploy/chart/files/start-haproxy.sh'), output, join(scratch.path, 's')];
     const env = { HAPROXY_MEMORY: `${memory}`, HAPROXY_CPU_REQUEST: `${request}`, HAPROXY_CPU_LIMIT: `${limit}` };
-    const args = ['-c', `ulimit() { echo ${files}; }; script=$1; shift; . "$script"`, 'sh', ...script];
+    const args = ['-c', `ulimit() { [ $1 != -Hn ] || echo ${files}; }; script=$1; shift; . "$script"`, 'sh', ...script];
     return spawnSync('bash', [...args, 'sh', '-c', print], { env: { ...process.env, ...env }, encoding: 'utf8' });
   }
 
