@@ -88,5 +88,6 @@ core.register_action('error-page', { 'http-req', 'http-res' }, function(txn, fro
     page.headers['www-authenticate'] = page.headers['www-authenticate'] or {}
     table.insert(page.headers['www-authenticate'], txn.f:res_fhdr('www-authenticate', i))
   end
-  txn:done(txn:reply(page))
+  -- A reply object would cut the body at its first zero byte.
+  txn:done(page)
 end, 1)

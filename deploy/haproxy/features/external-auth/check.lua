@@ -239,7 +239,7 @@ end
 -- Asks a backend. It answers the client itself if the service refuses the request.
 local function relay(txn, frontend, options, head, namespace, block)
   local body = request_body(txn, options.body)
-  if not body then return txn:done(txn:reply({ status = 413 })) end
+  if not body then return txn:done({ status = 413 }) end
   local headers = client_headers(block, options)
   local request = head .. 'content-length:' .. #body .. '\r\nx-rendergate-check:' .. options.backend .. '|' .. namespace
     .. '/' .. options.backend .. options.route .. '\r\n' .. headers .. body
@@ -252,7 +252,9 @@ local function relay(txn, frontend, options, head, namespace, block)
   if status ~= 200 then
     if not response.body then fields['content-encoding'] = nil end
     -- A client would take another 2xx for the success of its request.
-    return txn:done(txn:reply({ status = status < 300 and 403 or status, headers = fields, body = response.body }))
+    if status < 300 then status = 403 end
+    -- A reply object would cut the body at its first zero byte.
+    return txn:done({ status = status, headers = fields, body = response.body })
   end
   if options.all then copy_all_headers(txn, block, fields) end
   for name, index in pairs(options.copy) do
