@@ -19,10 +19,12 @@ type Line = [name: string, value: string];
 
 const REAL_IP_PROXY = '127.0.0.3';
 const seen = new Map<string, IncomingHttpHeaders>();
+const forwardedForLines = new Map<string, string[] | undefined>();
 const recorder = (name: string): Promise<number> =>
   listen(
-    createServer(({ headers, url }, response) => {
+    createServer(({ headers, headersDistinct, url }, response) => {
       seen.set(name, headers);
+      forwardedForLines.set(name, headersDistinct['x-forwarded-for']);
       const status = name === 'web' && url === '/missing' ? 404 : 200;
       response.writeHead(status, name === 'auth' ? { 'x-user': 'ada' } : {}).end();
     }),
@@ -68,7 +70,9 @@ const site = await openGatewaySite(
     compatibleIngress('snippet', 'web', { ...AUTH, 'configuration-snippet': SNIPPET }),
     withNames(compatibleIngress('underscores', 'web', { ...AUTH, 'configuration-snippet': SNIPPET }), 'underscores'),
     withNames(compatibleIngress('any', 'web'), 'any'),
+    native('appended', { 'request-headers': '+X-Forwarded-For: 192.0.2.200' }),
     route('route', []),
+    route('route-appended', [requestHeaders({ add: pairs({ 'X-Forwarded-For': '192.0.2.200' }) })]),
     route('route-filters', [
       {
         type: 'ExternalAuth',
@@ -145,6 +149,37 @@ describe.each(['plain', 'nginx', 'any', 'route'])('%s', (name) => {
       'x-forwarded-host': `${name}.test`,
       'x-forwarded-proto': 'http',
     });
+  });
+});
+
+describe('X-Forwarded-For is one line', () => {
+  const forwardedFor = (...values: string[]): Line[] => values.map((value) => ['X-Forwarded-For', value]);
+
+  describe.each(['plain', 'nginx', 'route'])('for %s', (name) => {
+    it.each([
+      [[], TRUSTED_PROXY],
+      [[''], TRUSTED_PROXY],
+      [['192.0.2.1'], `192.0.2.1, ${TRUSTED_PROXY}`],
+      [['192.0.2.1, "%[src]"', '192.0.2.2'], `192.0.2.1, "%[src]", 192.0.2.2, ${TRUSTED_PROXY}`],
+    ])('if a trusted proxy sends %j', async (sent, expected) => {
+      await ask(name, forwardedFor(...sent), { from: TRUSTED_PROXY });
+      expect(forwardedForLines.get('web')).toEqual([expected]);
+    });
+  });
+
+  it('for a mirror and for the error pages', async () => {
+    const expected = [`192.0.2.1, ${TRUSTED_PROXY}`];
+    await ask('changed', forwardedFor('192.0.2.1'), { from: TRUSTED_PROXY, path: '/missing' });
+    expect(forwardedForLines.get('pages')).toEqual(expected);
+
+    await ask('route-filters', forwardedFor('192.0.2.1'), { from: TRUSTED_PROXY });
+    await until(() => seen.has('mirror'));
+    expect(forwardedForLines.get('mirror')).toEqual(expected);
+  });
+
+  it.each(['appended', 'route-appended'])('if %s adds an entry', async (name) => {
+    await ask(name, forwardedFor('192.0.2.1'), { from: TRUSTED_PROXY });
+    expect(forwardedForLines.get('web')).toEqual([`192.0.2.1, ${TRUSTED_PROXY}, 192.0.2.200`]);
   });
 });
 

@@ -1,12 +1,12 @@
 // Changes of request and response headers. policy/message-rules.ts translates the annotations.
 import { type SafeText, text } from 'rendergate';
-import type { Rule } from '../../backend/model.js';
+import type { HeaderChange, Rule } from '../../backend/model.js';
 import { headerAction } from '../../backend/words.js';
 import type { HeaderModifier } from '../../common/gateway-api.js';
 import { HEADER, type KnownFields } from '../../common/known-fields.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { headerBytes, parseHeaderLines } from '../../values/headers.js';
-import { parseVariables } from '../../values/variables.js';
+import { joinedHeader, parseVariables } from '../../values/variables.js';
 import type { Feature } from '../feature.js';
 import { readHeaderChanges } from './filter.js';
 import { preparations, verifiedValues } from './saved-values.js';
@@ -58,6 +58,18 @@ const HEADER_MODIFIER: KnownFields = { set: HEADER, add: HEADER, remove: true };
 
 function indented(line: SafeText): Rule {
   return { lines: text`  ${line}\n` };
+}
+
+function requestRules(change: HeaderChange): Rule[] {
+  const rule = { request: headerAction(change) };
+  if (change.action !== 'add' || change.name.toLowerCase() !== 'x-forwarded-for') return [rule];
+  // Many applications read only one line of this header.
+  const hasLines = text`{ req.fhdr_cnt(x-forwarded-for) gt 1 }`;
+  return [
+    rule,
+    { request: text`set-var(req.forwarded_for) ${joinedHeader('x-forwarded-for')} if ${hasLines}` },
+    { request: text`set-header X-Forwarded-For %[var(req.forwarded_for)] if ${hasLines}` },
+  ];
 }
 
 /** Computes the values that describe the request as it arrived. */
@@ -114,6 +126,6 @@ export const REQUEST_HEADERS = {
     upstreamVhost && { requestHeaders: [{ action: 'set', name: 'Host', value: format(upstreamVhost) }] },
   addedBytes: ({ requestHeaders }) => requestHeaders && { request: headerBytes(requestHeaders) },
   origin: 'request-headers, upstream-vhost, RequestHeaderModifier',
-  rules: ({ requestHeaders }) => requestHeaders?.map((change) => ({ request: headerAction(change) })),
+  rules: ({ requestHeaders }) => requestHeaders?.flatMap(requestRules),
   isAccessNeutral: true,
 } satisfies Feature;
