@@ -3,9 +3,12 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { runCommand } from '../../src/cli/run.js';
 import { forgetStreams } from '../../src/input/read-input.js';
 import type { Invocation, Outcome } from './command-runner.js';
+
+// The program reads the name that it was started by while it loads.
+process.argv[1] = process.argv[2] ?? '';
+const { runCommand } = await import('../../src/cli/run.js');
 
 /** Commands read descriptor 0 directly. A file that is opened takes the lowest free descriptor. */
 function replaceStdin(input: string): void {

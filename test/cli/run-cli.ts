@@ -40,7 +40,7 @@ const OFFLINE_COMMANDS = new Set([
 ]);
 
 /**
- * Runs a command to its end. The offline commands of a test file share one process, unless they set `env` or `nodeFlags`.
+ * Runs a command to its end. The offline commands of a Jest worker share one process, unless they set `env` or `nodeFlags`.
  * Use `spawnRendergate` to test the process itself.
  */
 export async function rendergate(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
