@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DNS_LABEL, DNS_SUBDOMAIN, type NameFormat } from '../input/names.js';
+import { isPlugin } from './examples.js';
 import { withConfig, withCredentials, withKubectlFlags } from './options.js';
 import type { ValidationMode } from '../input/options.js';
 
@@ -63,6 +64,17 @@ export function withKube(command: Command, manifestOptions: readonly string[]): 
     if (manifestOptions.includes(option.attributeName())) option.conflicts(['kube', 'kubeconfig', 'context', 'as']);
   }
   return withKubectlFlags(command.option('--kube', "read the objects from a cluster, with kubectl's kubeconfig"));
+}
+
+/** As a kubectl plugin, the command reads the cluster, unless the user names local files to read. */
+export function withClusterByDefault(command: Command, hasLocalInput = hasResources): Command {
+  return command.hook('preAction', () => {
+    if (isPlugin && !hasLocalInput(command)) command.setOptionValue('kube', true);
+  });
+}
+
+export function hasResources(command: Command): boolean {
+  return command.getOptionValueSource('resources') === 'cli';
 }
 
 export function withInstall(command: Command): Command {

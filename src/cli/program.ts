@@ -48,7 +48,7 @@ export function program(): Command {
     .version(packageVersion(), '--version', 'print the version')
     .exitOverride();
 
-  if (isPlugin) root.configureHelp({ commandUsage: pluginUsage }).hook('preAction', readClusterByDefault);
+  if (isPlugin) root.configureHelp({ commandUsage: pluginUsage });
   for (const [heading, commands] of GROUPS) {
     root.commandsGroup(heading);
     for (const addCommand of commands) addCommand(root);
@@ -58,10 +58,4 @@ export function program(): Command {
 
 function pluginUsage(command: Command): string {
   return `kubectl ${new Help().commandUsage(command)}`;
-}
-
-/** As a kubectl plugin, the commands that show what is served read the cluster unless they are given manifests. */
-function readClusterByDefault(_root: Command, command: Command): void {
-  const showsInstall = command.options.some(({ long }) => long === '--install-namespace');
-  if (showsInstall && command.getOptionValueSource('resources') !== 'cli') command.setOptionValue('kube', true);
 }

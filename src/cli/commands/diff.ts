@@ -6,7 +6,15 @@ import type { FailOn } from '../../tools/diff/report.js';
 import { UsageError } from '../../util/usage-error.js';
 import { objectName } from '../arguments.js';
 import { examples } from '../examples.js';
-import { repeatable, withGateways, withInputs, withInstall, withKube } from '../input-options.js';
+import {
+  hasResources,
+  repeatable,
+  withClusterByDefault,
+  withGateways,
+  withInputs,
+  withInstall,
+  withKube,
+} from '../input-options.js';
 
 const EXAMPLES = examples(
   ['Show what the current branch changes', 'diff --git origin/main'],
@@ -77,21 +85,34 @@ export function addDiffCommand(root: Command): void {
     )
     .option('--old-config <path>', 'the current RenderConfig, without a cluster (default: the shipped one)')
     .option('--fullname <name>', 'as for rendergate manifests (default: that of the install)', objectName);
+  withClusterByDefault(command, hasLocalInput);
   withKube(withInstall(command), ['resources', 'oldValues', 'oldConfig', 'strictReferences'])
     .addHelpText('after', EXAMPLES)
     .action(runDiff);
 }
 
+type DiffOptions = PlanOptions & { readonly git?: string; readonly init?: boolean };
+
+function comparesTrees(command: Command): boolean {
+  const { git, init, settings } = command.opts<DiffOptions>();
+  return (command.args[0] ?? git ?? init ?? settings) !== undefined;
+}
+
+function hasLocalInput(command: Command): boolean {
+  const { oldValues, oldConfig } = command.opts<DiffOptions>();
+  return comparesTrees(command) || hasResources(command) || (oldValues ?? oldConfig) !== undefined;
+}
+
 async function runDiff(
   first: string | undefined,
   second: string | undefined,
-  options: PlanOptions & { readonly git?: string; readonly init?: boolean },
+  options: DiffOptions,
   command: Command,
 ): Promise<void> {
   const { values, oldValues, oldConfig, fullname, installNamespace } = options;
   const hasPlanOption =
     readsCluster(options) || (values ?? oldValues ?? oldConfig ?? fullname ?? installNamespace) !== undefined;
-  const hasTrees = (first ?? options.git ?? options.init ?? options.settings) !== undefined;
+  const hasTrees = comparesTrees(command);
   const hasNewConfig = values !== undefined || command.getOptionValueSource('config') === 'cli';
   if (hasPlanOption && hasTrees) throw new UsageError(TWO_FORMS);
   if (hasPlanOption && !hasNewConfig) throw new UsageError('name the new configuration with --values or --config');

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import type { PlaygroundOptions } from '../../tools/playground/playground.js';
 import { port } from '../arguments.js';
 import { examples } from '../examples.js';
-import { repeatable, withGateways, withInstall, withKube } from '../input-options.js';
+import { repeatable, withClusterByDefault, withGateways, withInstall, withKube } from '../input-options.js';
 import { withConfig } from '../options.js';
 
 const EXAMPLES = examples(
@@ -22,6 +22,7 @@ export function addPlaygroundCommand(root: Command): void {
     .option('--ingress-class <name>', 'add this IngressClass to the objects as the default; repeatable', repeatable)
     .option('--run-checker', 'run check.command on the edited files, for a configuration without haproxy.cfg')
     .option('--port <port>', 'port on 127.0.0.1; 0 picks a free port', port, 0);
+  withClusterByDefault(command);
   withInstall(withKube(command, ['config', 'resources', 'gateway', 'gatewayClass']))
     .addHelpText('after', EXAMPLES)
     .action(async (options: PlaygroundOptions) =>

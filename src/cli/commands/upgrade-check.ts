@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { UpgradeCheckOptions } from '../../tools/upgrade/upgrade-check.js';
 import { examples } from '../examples.js';
-import { withGateways, withInputs, withInstall, withKube } from '../input-options.js';
+import { withClusterByDefault, withGateways, withInputs, withInstall, withKube } from '../input-options.js';
 
 const EXAMPLES = examples(
   ['Check the current cluster before an upgrade to this release', 'upgrade-check --kube --config rendergate.yaml'],
@@ -18,6 +18,7 @@ export function addUpgradeCheckCommand(root: Command): void {
     .option('--from <version>', "the running release (default: that in the install's route reports)", validVersion)
     .option('--checker-socket <path>', 'run the checks through `rendergate checker` on this Unix socket')
     .option('--best-effort', 'only warn about what cannot be read, instead of exiting with 2');
+  withClusterByDefault(command);
   withInstall(withKube(command, ['resources', 'gateway', 'gatewayClass']))
     .addHelpText('after', EXAMPLES)
     .action(async (options: UpgradeCheckOptions) =>
