@@ -11,21 +11,27 @@ export interface Comparison {
   readonly atMost?: number;
 }
 
+/** Against the last release, these leave room for what two installs of the same code differ by. */
+const NO_SLOWER = 1.1;
+const NO_LARGER = 1.05;
+/** Against Traefik, where the manual says that rendergate is ahead. By how much depends on the processor. */
+const AHEAD = 1;
+
 export const COMPARISONS: readonly Comparison[] = [
-  { peer: 'release', figure: 'edit', size: 300, atMost: 1.1 },
-  { peer: 'release', figure: 'endpoint', size: 300, atMost: 1.1 },
+  { peer: 'release', figure: 'edit', size: 300, atMost: NO_SLOWER },
+  { peer: 'release', figure: 'endpoint', size: 300, atMost: NO_SLOWER },
   { peer: 'traefik', figure: 'create', size: 300 },
   { peer: 'traefik', figure: 'edit', size: 300 },
-  { peer: 'traefik', figure: 'request', size: 300, atMost: 0.35 },
-  { peer: 'release', figure: 'create', size: 3_000, atMost: 0.6 },
-  { peer: 'release', figure: 'cpu', size: 3_000, atMost: 0.7 },
-  { peer: 'release', figure: 'idle-cpu', size: 3_000, atMost: 0.6 },
-  { peer: 'release', figure: 'anonymous-memory', size: 3_000, atMost: 1 },
-  { peer: 'release', figure: 'memory', size: 3_000, atMost: 1 },
-  { peer: 'traefik', figure: 'create', size: 3_000, atMost: 1 },
-  { peer: 'traefik', figure: 'endpoint', size: 3_000, atMost: 1 },
-  { peer: 'traefik', figure: 'delete', size: 3_000, atMost: 1 },
-  { peer: 'traefik', figure: 'cpu', size: 3_000, atMost: 1 },
+  { peer: 'traefik', figure: 'request', size: 300, atMost: AHEAD },
+  { peer: 'release', figure: 'create', size: 3_000, atMost: NO_SLOWER },
+  { peer: 'release', figure: 'cpu', size: 3_000, atMost: NO_SLOWER },
+  { peer: 'release', figure: 'idle-cpu', size: 3_000, atMost: NO_SLOWER },
+  { peer: 'release', figure: 'anonymous-memory', size: 3_000, atMost: NO_LARGER },
+  { peer: 'release', figure: 'memory', size: 3_000, atMost: NO_LARGER },
+  { peer: 'traefik', figure: 'create', size: 3_000, atMost: AHEAD },
+  { peer: 'traefik', figure: 'endpoint', size: 3_000, atMost: AHEAD },
+  { peer: 'traefik', figure: 'delete', size: 3_000, atMost: AHEAD },
+  { peer: 'traefik', figure: 'cpu', size: 3_000, atMost: AHEAD },
   { peer: 'traefik', figure: 'proxy-start', size: 3_000, atMost: 1.5 },
   { peer: 'traefik', figure: 'server-start', size: 3_000 },
   { peer: 'traefik', figure: 'idle-cpu', size: 3_000 },

@@ -33,6 +33,10 @@ export const DEFAULT_SUITES: Suites = {
     ],
     run: async () => (await import('../size-rows.js')).growthRows(),
   },
+  'large-ingress': {
+    rows: ['large-ingress-15000-to-1500'],
+    run: async () => (await import('../large-ingress-rows.js')).largeIngressRows('large-ingress-15000-to-1500'),
+  },
   rules: {
     rows: ['rules-review-3000-to-100'],
     run: async () => (await import('../rule-rows.js')).ruleRows(),

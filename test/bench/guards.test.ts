@@ -25,7 +25,7 @@ it('judges a guarded timing by its interval', () => {
 
 it('does not call a target met because a timing is noisy', () => {
   const timing = (...ours) =>
-    withGuard(compared('release-create-3000', { ours, theirs: [1, 1, 1, 1], unit: 'ms' }, { atMost: 0.6 }, 'note'));
+    withGuard(compared('create-10000-to-300', { ours, theirs: [1, 1, 1, 1], unit: 'ms' }, { atMost: 0.6 }, 'note'));
   expect(timing(0.4, 0.9, 0.9, 1)).toMatchObject({ value: 0.9, ok: true, meetsTarget: false });
   expect(timing(0.4, 0.5, 0.5, 1)).toMatchObject({ value: 0.5, ok: true, meetsTarget: true });
 });
