@@ -2,6 +2,8 @@
 state=$(mktemp -d)
 trap 'rm -rf "$state"' EXIT
 touch "$state/results"
+# test/support/cpu-time.mjs adds a line for each test file.
+export RENDERGATE_CPU_LOG=$state/cpu
 
 # step NAME COMMAND...: returns the command's exit code. LIMIT is its time limit in seconds.
 step() {
@@ -62,6 +64,10 @@ finish() {
   for name in $(sed -n 's/: FAILED.*//p' "$state/results"); do
     [ ! -f "$state/$name.log" ] || { printf '\n=== %s, again\n' "$name" && tail -n 100 "$state/$name.log"; }
   done
+  if [ -s "$RENDERGATE_CPU_LOG" ]; then
+    printf '\nThe 20 most expensive test files, in seconds of CPU time with their child processes:\n'
+    sort --reverse --numeric-sort "$RENDERGATE_CPU_LOG" | head -n 20
+  fi
   printf '\n%s\ntotal: %ss\n' "$(cat "$state/results")" "$SECONDS"
   printf '%s passed, %s failed\n' "$(grep -c ': passed' "$state/results")" "$(failures)"
   [ "$(failures)" = 0 ]
@@ -88,6 +94,9 @@ suite() {
 script() {
   suite "$1" npm run --silent "$1" -- "${@:2}"
 }
+
+# .ci/run leaves these end-to-end tests to .ci/long.
+older_release_tests='test/e2e/older-'
 
 # A test or benchmark that lacks a program fails instead of being skipped.
 export RENDERGATE_NO_SKIPS=1

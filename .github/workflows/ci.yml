@@ -23,8 +23,7 @@ jobs:
           - demo test
           - integration
           - e2e rate
-          - conformance package traffic-2.6 instructions
-          - isolation access differential fuzz outage
+          - isolation access instructions
     runs-on: ubuntu-24.04
     container:
       image: node:20-bookworm

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        name: [versions, soak, mutants, campaigns, outage, clients, conformance, image, release, bench, bench-long]
+        name: [upgrades, package, traffic-2.6, random-order, versions, soak, mutants, campaigns, outage, clients, conformance, image, release, bench, bench-long]
     runs-on: ubuntu-24.04
     container:
       image: node:20-bookworm
@@ -52,8 +52,8 @@ jobs:
       - name: Build the images
         run: |
           docker build -f deploy/Dockerfile -t example.com/rendergate:test .
-          for tag in f4339e16 4fff9293 9df4003e; do git archive "$tag" | docker build -f deploy/Dockerfile -t "example.com/rendergate:$tag" -; done
-          for tag in test f4339e16 4fff9293 9df4003e; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
+          for tag in f4339e16 4fff9293 9df4003e 53800272; do git archive "$tag" | docker build -f deploy/Dockerfile -t "example.com/rendergate:$tag" -; done
+          for tag in test f4339e16 4fff9293 9df4003e 53800272; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
       - run: node scripts/setup.mjs --build-only
       - run: node dist/test/node/kind-tutorial.js
       - run: node dist/test/node/main.js --kind "$RUNNER_TEMP"

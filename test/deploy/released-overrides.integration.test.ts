@@ -6,7 +6,7 @@ import { readFrozen } from '../../src/config/extends/frozen-config.js';
 import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
 import { compileModule } from '../../src/template/modules/compile-module.js';
 import { HAPROXY_CHECK, Workshop } from '../check/stand-in.js';
-import { RELEASES, whyNoRelease } from '../e2e/setup/released.js';
+import { OLDER_RELEASES, whyNoRelease } from '../e2e/setup/released.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { openRooted } from '../support/runtime-world.js';
 import { ec, pairOf } from '../support/x509-builder.js';
@@ -14,7 +14,7 @@ import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule, stored } f
 import { ingress, ingressClass, rule, secret, service } from '../support/objects.js';
 import { tlsIngress } from './tls-objects.js';
 
-const [, RELEASE] = RELEASES;
+const [, RELEASE] = OLDER_RELEASES;
 const hasRelease = whyNoRelease(RELEASE) === undefined;
 const released = (file: string) =>
   execFileSync('git', ['show', `${RELEASE}:deploy/haproxy/${file}`], { cwd: PROJECT_ROOT, encoding: 'utf8' });

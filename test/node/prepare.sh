@@ -12,7 +12,7 @@ mkdir -p $cache
 exec 9>$cache/lock
 flock 9
 test/node/install-programs.sh $programs/runtime
-for commit in f4339e16 4fff9293 9df4003e; do
+for commit in f4339e16 4fff9293 9df4003e 53800272; do
   if [ ! -e $cache/$commit.tar ]; then
     test/node/build-image.sh $cache/partial.tar $commit
     mv $cache/partial.tar $cache/$commit.tar

@@ -1,34 +1,20 @@
-import { spawnSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { captures, read } from '../docs/pages.js';
 import { PROJECT_ROOT } from '../support/project.js';
-import { makeScratch } from '../support/scratch.js';
-
-// Every step runs its command through `timeout`. This one runs nothing, and fails if the command has $FAILING.
-const bin = makeScratch('rg-ci-').folder('bin');
-writeFileSync(join(bin, 'timeout'), '#!/bin/sh\ncase "$*" in *"$FAILING"*) exit 1 ;; esac\n', { mode: 0o755 });
-
-function run(script: string, names: string[] = [], failing = 'no command') {
-  const env = { PATH: `${bin}:${process.env['PATH']}`, FAILING: failing };
-  const { status, stdout, stderr } = spawnSync(script, names, { cwd: PROJECT_ROOT, env, encoding: 'utf8' });
-  const commands = Object.fromEntries([...stdout.matchAll(/^=== (\S+): (.+)/gm)].map((match) => match.slice(1)));
-  const summary = stdout.slice(stdout.lastIndexOf('\n\n'));
-  const steps = captures(summary, /^(\S+): (?:passed in|FAILED after) \d+s$/gm).sort();
-  return { status, stderr, commands, steps, lastLine: stdout.trimEnd().split('\n').at(-1) };
-}
+import { dryRun } from './dry-run.js';
 
 function namesOf(script: string): string[] {
   return captures(read(script), /^all=\((.+)\)$/gm)[0].split(' ');
 }
 
 describe('.ci/run', () => {
-  const full = run('.ci/run');
+  const full = dryRun('.ci/run');
 
   it('installs and runs every step once by default', () => {
-    expect(full.steps).toEqual(['build', 'install', 'fuzz-shipped', 'releases', ...namesOf('.ci/run')].sort());
+    expect(full.steps).toEqual(['build', 'install', 'latest-release', ...namesOf('.ci/run')].sort());
     expect(full).toMatchObject({ status: 0, stderr: '', lastLine: `${full.steps.length} passed, 0 failed` });
   });
 
@@ -39,28 +25,28 @@ describe('.ci/run', () => {
   });
 
   it('runs in the step "rate" what the step "e2e" leaves out', () => {
-    const [leftOut] = captures(full.commands.e2e, /--testPathIgnorePatterns=(\S+)$/g);
+    const [leftOut] = captures(full.commands.e2e, /--testPathIgnorePatterns=([^|]+)/g);
     expect(full.commands.rate).toContain(`e2e -- --maxWorkers=1 ${leftOut}`);
   });
 
   it.each([
     [['lint'], ['build', 'lint']],
     [
-      ['rate', 'package'],
-      ['build', 'install', 'package', 'rate'],
+      ['rate', 'access'],
+      ['access', 'build', 'install', 'rate'],
     ],
   ])('runs only %j and what that needs', (names, steps) => {
-    expect(run('.ci/run', names)).toMatchObject({ status: 0, steps });
+    expect(dryRun('.ci/run', names)).toMatchObject({ status: 0, steps });
   });
 
   it('runs no test after a lint error', () => {
     const steps = ['build', 'format', 'install', 'lint', 'types'];
-    expect(run('.ci/run', [], 'eslint')).toMatchObject({ status: 1, steps, lastLine: '4 passed, 1 failed' });
+    expect(dryRun('.ci/run', [], 'eslint')).toMatchObject({ status: 1, steps, lastLine: '4 passed, 1 failed' });
   });
 
-  it.each(['npm test', 'conformance:gateway'])('goes on after "%s" fails, and fails in the end', (failing) => {
+  it.each(['npm test', '--scenario access'])('goes on after "%s" fails, and fails in the end', (failing) => {
     const lastLine = `${full.steps.length - 1} passed, 1 failed`;
-    expect(run('.ci/run', [], failing)).toMatchObject({ status: 1, steps: full.steps, lastLine });
+    expect(dryRun('.ci/run', [], failing)).toMatchObject({ status: 1, steps: full.steps, lastLine });
   });
 
   it('has each step in one job of the workflow', () => {
@@ -76,8 +62,12 @@ describe('.ci/long', () => {
   });
 
   it('runs the named steps, or all', () => {
-    expect(run('.ci/long', ['soak'])).toMatchObject({ status: 0, steps: ['install', 'soak'] });
-    expect(run('.ci/long')).toMatchObject({ status: 0, stderr: '', steps: expect.arrayContaining(['soak', 'bench']) });
+    expect(dryRun('.ci/long', ['soak'])).toMatchObject({ status: 0, steps: ['install', 'soak'] });
+    expect(dryRun('.ci/long')).toMatchObject({
+      status: 0,
+      stderr: '',
+      steps: expect.arrayContaining(['soak', 'bench']),
+    });
   });
 
   it('has each step in one job of the workflow', () => {
@@ -86,8 +76,15 @@ describe('.ci/long', () => {
   });
 });
 
+it('ends with the 20 most expensive test files, before the summary', () => {
+  const costs = Array.from({ length: 30 }, (_, at) => `${at}.5  test/${at}.test.ts`);
+  const { stdout } = dryRun('.ci/run', ['test'], undefined, costs);
+
+  expect(stdout.match(/^[\d.]+ {2}test\/.*/gm)).toEqual(costs.slice(10).reverse());
+});
+
 it.each(['.ci/run', '.ci/long'])('%s runs nothing for an unknown name', (script) => {
-  expect(run(script, ['lint', 'typo'])).toMatchObject({
+  expect(dryRun(script, ['lint', 'typo'])).toMatchObject({
     status: 2,
     stderr: expect.stringMatching(/^usage/),
     steps: [],

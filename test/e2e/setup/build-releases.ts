@@ -1,4 +1,6 @@
-// Builds the earlier releases ahead of the upgrade tests, which would otherwise do so within their time limits.
-import { buildRelease, RELEASES } from './released.js';
+// Builds the latest release, or with --older the others, ahead of the upgrade tests. They would otherwise do so within
+// their time limits.
+import { buildRelease, LATEST_RELEASE, OLDER_RELEASES } from './released.js';
 
-for (const release of RELEASES) process.stdout.write(`${buildRelease(release)}\n`);
+const releases = process.argv.includes('--older') ? OLDER_RELEASES : [LATEST_RELEASE];
+for (const release of releases) process.stdout.write(`${buildRelease(release)}\n`);

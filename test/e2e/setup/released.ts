@@ -6,14 +6,16 @@ import { PROJECT_ROOT } from '../../support/project.js';
 
 export const RELEASE_0_3 = 'f4339e16';
 
-/** Release 0.5.0. */
-export const LATEST_RELEASE = '9df4003e';
+export const RELEASE_0_5 = '9df4003e';
+
+/** Release 0.6.0. */
+export const LATEST_RELEASE = '53800272';
 
 /** The releases that upgrades are tested from, one for each version of the stored formats. */
-export const RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', RELEASE_0_3, '4fff9293', LATEST_RELEASE] as const;
+export const OLDER_RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', RELEASE_0_3, '4fff9293', RELEASE_0_5] as const;
 
-/** Those that are installed with Helm, and rolled back to. */
-export const ROLLBACK_RELEASES: readonly string[] = [RELEASE_0_3, LATEST_RELEASE];
+/** The older ones that are installed with Helm, and rolled back to. */
+export const ROLLBACK_RELEASES: readonly string[] = [RELEASE_0_3, RELEASE_0_5];
 
 /** The built program, in any checkout. */
 export const PROGRAM = 'dist/bin/rendergate.js';

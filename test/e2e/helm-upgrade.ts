@@ -9,7 +9,7 @@ import { PROJECT_ROOT } from '../support/project.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { imageOf } from './setup/images.js';
 import { watchContainerFailures } from './setup/missed-stop.js';
-import { buildRelease, RELEASE_0_3, ROLLBACK_RELEASES } from './setup/released.js';
+import { buildRelease, RELEASE_0_3, RELEASE_0_5 } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { checkingThroughout, createApplications, EXEMPT, expectServingAndDenying, unzip } from './setup/upgrades.js';
@@ -59,7 +59,10 @@ async function defaultKeyPin(cluster: TestCluster): Promise<string> {
   return `sha256//${createHash('sha256').update(key).digest('base64')}`;
 }
 
-for (const from of ROLLBACK_RELEASES)
+/** These ignore some annotations of routes that later releases apply. */
+const IGNORING_RELEASES = [RELEASE_0_3, RELEASE_0_5];
+
+export function describeHelmUpgrade(from: string): void {
   scenario(`helm upgrade from ${from}, and helm rollback`, (step) => {
     let address: string;
     let pin: string;
@@ -133,26 +136,24 @@ for (const from of ROLLBACK_RELEASES)
       expect(config.extraContext).toMatchObject({ defaults: { 'timeout server': '77s' } });
     });
 
-    step('the upgrade check names a route that an ignored annotation would close, and stops', async (cluster) => {
+    step('the release admits a Gateway and a route', async (cluster) => {
       for (const kind of ['GatewayClass', 'Gateway', 'HTTPRoute']) await cluster.apply(gatewayCrd(kind));
       await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);
-      const annotations = { 'rendergate.dev/timeout-connect': '5 parsecs' };
-      const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }, { annotations });
+      const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] });
       for (const object of [gatewayClass, gateway('shop', 'edge'), route]) await cluster.apply(object);
-
-      const upgrade = cluster.helm([...UPGRADE, NAMESPACE, TIMEOUT]);
-
-      await expect(upgrade).rejects.toThrow(/HTTPRoute shop\/web.*FAILS after the upgrade.*the checker refuses it/s);
-      await expect(upgrade).rejects.toThrow('pre-upgrade hooks failed');
-      await cluster.kubectl([
-        'annotate',
-        '--overwrite',
-        'httproute/web',
-        '-n',
-        'shop',
-        'rendergate.dev/timeout-connect=5s',
-      ]);
     });
+
+    if (IGNORING_RELEASES.includes(from))
+      step('the upgrade check names a route that an ignored annotation would close, and stops', async (cluster) => {
+        const annotate = ['annotate', '--overwrite', 'httproute/web', '-n', 'shop'];
+        await cluster.kubectl([...annotate, 'rendergate.dev/timeout-connect=5 parsecs']);
+
+        const upgrade = cluster.helm([...UPGRADE, NAMESPACE, TIMEOUT]);
+
+        await expect(upgrade).rejects.toThrow(/HTTPRoute shop\/web.*FAILS after the upgrade.*the checker refuses it/s);
+        await expect(upgrade).rejects.toThrow('pre-upgrade hooks failed');
+        await cluster.kubectl([...annotate, 'rendergate.dev/timeout-connect=5s']);
+      });
 
     step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
       containerFailures = watchContainerFailures(cluster, from);
@@ -166,3 +167,4 @@ for (const from of ROLLBACK_RELEASES)
       await cluster.eventually(async () => expect((await reports(cluster)) !== '').toBe(hasReports));
     });
   });
+}
