@@ -1,14 +1,19 @@
-// A child process that runs one offline command after another, so that the program is loaded only once.
+// A child process that runs one offline command after another, so that the program and the templates are loaded only once.
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { forgetStreams } from '../../src/input/read-input.js';
+import { setDefaultThreadStart } from '../../src/render/host/render-host.js';
+import { borrowThread, keepThreads } from '../support/shared-threads.js';
 import type { Invocation, Outcome } from './command-runner.js';
 
 // The program reads the name that it was started by while it loads.
 process.argv[1] = process.argv[2] ?? '';
 const { runCommand } = await import('../../src/cli/run.js');
+
+keepThreads();
+setDefaultThreadStart(borrowThread);
 
 /** Commands read descriptor 0 directly. A file that is opened takes the lowest free descriptor. */
 function replaceStdin(input: string): void {

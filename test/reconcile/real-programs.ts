@@ -62,7 +62,7 @@ export async function openSites(config, objects, output?: string) {
     checker,
     output,
     onCheck,
-    startThread: await borrowThread(config),
+    startThread: borrowThread,
   });
   const { coordinator, host } = world.runtime;
   await coordinator.settled();

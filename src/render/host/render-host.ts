@@ -13,7 +13,14 @@ import { RenderHandles } from './render-handles.js';
 import { RenderThread, type ThreadConnection } from './render-thread.js';
 
 /** Returns a thread that has the host's configuration and no objects. */
-export type StartThread = (onLost: (reason: string) => void) => ThreadConnection;
+export type StartThread = (config: RenderConfig, onLost: (reason: string) => void) => ThreadConnection;
+
+let startThreadByDefault: StartThread = (config, onLost) => new RenderThread(config, onLost);
+
+/** For a process that runs one command after another, and reuses their threads. */
+export function setDefaultThreadStart(start: StartThread): void {
+  startThreadByDefault = start;
+}
 
 export interface RenderHostOptions {
   readonly config: RenderConfig;
@@ -314,7 +321,8 @@ export class RenderHost {
 
   #start(): ThreadConnection {
     const onLost = (reason: string): void => this.#replace(reason);
-    const thread = this.options.startThread?.(onLost) ?? new RenderThread(this.options.config, onLost);
+    const { config, startThread = startThreadByDefault } = this.options;
+    const thread = startThread(config, onLost);
     const objects = this.options.objects();
     if ('then' in objects) this.#loadLater(thread, objects);
     else void this.#load(thread, objects).catch(() => undefined); // If the thread dies, #replace runs.
