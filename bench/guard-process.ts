@@ -1,8 +1,8 @@
-// Usage: guard-process.js MASTER_SOCKET DIRECTORY. It ends with its parent.
+// Usage: guard-process.js MASTER_SOCKET. It ends with its parent.
 import pino from 'pino';
 import { Registry } from 'prom-client';
-import { MemoryGuard } from '../src/dataplane/limits/memory-guard.js';
+import { OverloadManager } from '../src/dataplane/limits/overload-manager.js';
 
-const [socket = '', directory = ''] = process.argv.slice(2);
-const guard = new MemoryGuard({ socket, directory }, new Registry(), pino({ level: 'silent' }));
-process.on('disconnect', () => guard.close());
+// The benchmark fills the proxy on purpose, so it does not reload.
+const manager = new OverloadManager(process.argv[2] ?? '', new Registry(), pino({ level: 'silent' }), () => undefined);
+process.on('disconnect', () => manager.close());

@@ -17,7 +17,7 @@ import { uploadRows } from './upload-rows.js';
 
 const STATUS_PORT = 8404;
 /** What start-haproxy.sh derives from the small proxy's memory. */
-const CLIENT_LIMIT = 3_000;
+const CLIENT_LIMIT = 6_144;
 const BATCH = 100;
 const HOLD_MS = 3_000;
 const BODY = Buffer.alloc(4 << 20);
@@ -49,7 +49,8 @@ async function fullProxyRows(): Promise<Row[]> {
   const clients: Socket[] = [];
   try {
     await until(() => isServed(HTTP_PORT, '/v0', connected), 60_000, 'HAProxy');
-    const [probes, requests, memory] = [[] as Outcome[], [] as Outcome[], [] as number[]];
+    const probes: Outcome[] = [];
+    const requests: Outcome[] = [];
     const neighbors: Outcome[] = [];
     const sample = async (path: string | undefined): Promise<void> => {
       if (path !== undefined) neighbors.push(await failureOf(HTTP_PORT, '/v0/page', false, placeOf(NEIGHBOR).host));
@@ -61,15 +62,12 @@ async function fullProxyRows(): Promise<Row[]> {
         clients.push(slowClient(path));
         if (count % BATCH === 0) await sample(path);
       }
-      for (const end = performance.now() + HOLD_MS; performance.now() < end; await setTimeout(500)) {
-        await sample(path);
-        memory.push(await proxy.memoryShare());
-      }
+      for (const end = performance.now() + HOLD_MS; performance.now() < end; await setTimeout(500)) await sample(path);
     }
     const metrics = await (await fetch(`http://127.0.0.1:${STATUS_PORT}/metrics?scope=global`)).text();
     const open = Number(/^haproxy_process_current_connections (\d+)/m.exec(metrics)?.[1]);
     if (!(open >= CLIENT_LIMIT)) throw new Error(`the proxy is not full: it has ${open} connections`);
-    const share = Math.max(...memory);
+    const share = proxy.peakShare();
     return [
       failureRow('overload-failed-probes', probes, 'probes', `at ${open} connections`),
       failureRow('overload-failed-requests', requests, 'requests', 'already connected'),
@@ -77,7 +75,7 @@ async function fullProxyRows(): Promise<Row[]> {
       atMost('overload-memory', share, 100, '% of limit', `processes and socket buffers, of ${MEMORY_MIB} MiB`),
     ];
   } finally {
-    proxy.stop();
+    await proxy.stop();
     for (const client of clients) client.destroy();
     pods.close().closeAllConnections();
   }

@@ -83,10 +83,9 @@ async function rowsOf(protocol: Protocol): Promise<Row[]> {
   try {
     await until(() => isServed(HTTP_PORT, '/v0', false), 60_000, 'HAProxy');
     const answered = new Set<number>();
-    const [results, memory] = [[] as boolean[], [] as number[]];
+    const results: boolean[] = [];
     const sample = async (): Promise<void> => {
       results.push(await isServed(HTTP_PORT, '/v0/page', false, placeOf(SIBLING).host), await neighborUploads());
-      memory.push(await proxy.memoryShare());
     };
     while (stops.length < protocol.uploads) {
       const number = stops.length;
@@ -98,19 +97,16 @@ async function rowsOf(protocol: Protocol): Promise<Row[]> {
     for (const end = performance.now() + HOLD_MS; performance.now() < end; await setTimeout(500)) await sample();
     if (stalled === 0) throw new Error('no upload has reached the application');
 
-    // The flood's peak can lie between two samples.
-    memory.push(proxy.peakShare());
-
     const prefix = `overload-${protocol.name}-upload`;
     const admitted = `${stalled} of ${protocol.uploads} stalled uploads admitted, with ${MEMORY_MIB} MiB`;
     const others = `of ${results.length} pages of the same namespace and uploads of another`;
     return [
-      atMost(`${prefix}-memory`, Math.max(...memory), 100, '% of limit', admitted),
+      atMost(`${prefix}-memory`, proxy.peakShare(), 100, '% of limit', admitted),
       atMost(`${prefix}-failed`, results.filter((result) => !result).length, 0, 'requests', others),
     ];
   } finally {
     await Promise.all(stops.map((stop) => stop()));
-    proxy.stop();
+    await proxy.stop();
     pods.close().closeAllConnections();
     await until(async () => !(await isListening()), 60_000, 'the end of HAProxy');
   }

@@ -114,16 +114,17 @@ export const HOP_HEADER = 'x-rendergate-hop';
 /** Once this variable is set, an old worker passes its requests to the new one. */
 export const HANDOVER_VARIABLE = 'proc.grace_ends';
 
-/** What the memory guard shares with settings/capacity.ts and settings/transfers.ts. */
+/** What the overload manager shares with settings/capacity.ts and settings/overload.ts. */
 export const PROXY_LIMITS = {
-  memoryVariable: 'proc.memory_limit',
+  keptAliveVariable: 'proc.max_kept_alive',
+  countedVariable: 'proc.counted_above',
+  uploadRoomVariable: 'proc.upload_room',
   periodVariable: 'proc.period',
-  transferTable: 'downloads',
-  /** An entry of that table which counts a namespace's uploads and gRPC calls over HTTP/2 or HTTP/3. */
-  windowEntry: / key=([a-z\d-]+)(?:@\d+\+|~) .*conn_cur=(\d+)/g,
+  holderTable: 'downloads',
   refusalVariables: {
     downloads: 'proc.denied_downloads',
     uploads: 'proc.denied_uploads',
+    requests: 'proc.denied_requests',
     connections: 'proc.denied_connections',
     'namespace-connections': 'proc.denied_in_namespace',
   },
@@ -134,6 +135,8 @@ export const SUFFIXES = {
   serverState: '.servers',
   statsSocket: '.stats',
   limitsSocket: '.limits',
+  gaugeQuestions: '.ask',
+  gaugeAnswers: '.used',
   latencySocket: '.latency',
   spanSocket: '.spans',
 };

@@ -35,10 +35,10 @@ describe('start-haproxy.sh', () => {
   }
 
   it.each([
-    ['', '', '', 1e6, '16000 4'],
-    [2 * GIB, 1, 96, 1e6, '16000 4'],
-    [GIB / 2, 1, 1, 1e6, '4000 1'],
-    [8 * GIB, 6, 96, 1e6, '64000 12'],
+    ['', '', '', 1e6, '32768 4'],
+    [2 * GIB, 1, 96, 1e6, '32768 4'],
+    [GIB / 2, 1, 1, 1e6, '8192 1'],
+    [8 * GIB, 6, 96, 1e6, '131072 12'],
     [512 * GIB, 48, 96, 1e6, '160000 64'],
     [2 * GIB, 6, 8, 4000, '1800 8'],
   ])('with memory %j, %j of %j CPUs and %i files, exports %s', (memory, request, limit, files, expected) => {
@@ -51,7 +51,7 @@ describe('start-haproxy.sh', () => {
 });
 
 describe('a proxy with little memory, which no follower measures,', () => {
-  const [CLIENTS, NAMESPACE, DOWNLOADS] = [30, 15, 8];
+  const [CLIENTS, NAMESPACE] = [30, 15];
   const BLOG = { headers: { host: 'blog.test' } };
   const sockets: { destroy(): unknown }[] = [];
   let site: LiveSite;
@@ -100,7 +100,6 @@ describe('a proxy with little memory, which no follower measures,', () => {
     ];
     await site.start(await site.render(objects, { tcpServices: { [tcpPort]: 'shop/db:80' } }), {
       RENDERGATE_MAXCONN: String((CLIENTS * 4) / 3),
-      HAPROXY_MEMORY: String(DOWNLOADS * 920_000),
     });
   }, 60_000);
 
@@ -141,27 +140,6 @@ describe('a proxy with little memory, which no follower measures,', () => {
     expect(statuses).toEqual([...Array<number>(CLIENTS).fill(200), ...Array<number>(CLIENTS).fill(0)]);
     expect((await send({ host: 'pod', path: '/healthz' }, site.ports.status)).status).toBe(200);
     expect(await statusOf('/', connected)).toBe(200);
-  });
-
-  it('refuses downloads above the limit, first those of new clients, and no other responses', async () => {
-    const connected = [new Agent({ keepAlive: true }), new Agent({ keepAlive: true })];
-    for (const agent of connected) await statusOf('/', agent);
-    for (let count = 0; count < DOWNLOADS; count++) expect(await statusOf('/large')).toBe(200);
-    expect(await statusOf('/large', connected[0])).toBe(200);
-
-    expect(await statusOf('/large')).toBe(503);
-    const others = [
-      await statusOf('/'),
-      await statusOf('/events'),
-      await statusOf('/large', undefined, { method: 'POST' }),
-    ];
-    expect(others).toEqual([200, 200, 200]);
-
-    expect(await statusOf('/large', undefined, { port: routePort })).toBe(503);
-    expect(await statusOf('/large', undefined, BLOG)).toBe(200);
-
-    web.closeAllConnections();
-    await until(async () => (await statusOf('/large')) === 200, WAIT_MS, 'a download');
   });
 
   it.each(['an Ingress', 'a route'])(

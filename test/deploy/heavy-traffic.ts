@@ -1,4 +1,4 @@
-// A proxy with its follower's memory guard, applications in two namespaces, and clients that hold transfers open.
+// A proxy with its follower's overload manager, applications in two namespaces, and clients that hold transfers open.
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
@@ -25,7 +25,7 @@ export interface Call {
   readonly isUnread?: boolean;
 }
 
-export async function startProxy(variables: Record<string, string>) {
+export async function startProxy(memoryLimit: number, { extraContext = {}, isEnforced = true } = {}) {
   const site = await LiveSite.create();
   /** The requests that have reached a Pod and are still open there. */
   const open = new Set();
@@ -61,7 +61,7 @@ export async function startProxy(variables: Record<string, string>) {
     ...apiEndpoints,
     ingress('shop', 'api', { rules: [rule('api.test', ['Prefix', '/', 'api'])] }),
   ];
-  await site.start(await site.render(objects), { ...variables, RENDERGATE_MASTER_SOCKET: site.socket });
+  const container = await site.startInContainer(await site.render(objects, extraContext), memoryLimit, isEnforced);
   const holders = async () => (await site.ask('@1 show table downloads')).match(/(?<= key=)\w+\/\w+/g) ?? [];
   await until(async () => /value=<[1-9]/.test(await site.ask('@1 get var proc.period')), WAIT_MS, 'a measurement');
 
@@ -110,6 +110,7 @@ export async function startProxy(variables: Record<string, string>) {
   closeAtEnd(hangUp);
   return {
     site,
+    container,
     objects,
     open,
     call,

@@ -9,7 +9,9 @@ import type { ProxyUpdater } from '../../src/dataplane/reload/proxy-updater.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { freePorts } from '../support/free-ports.js';
 import { type Haproxy, startHaproxy } from '../support/haproxy.js';
+import { type ProxyContainer, startProxyContainer } from '../support/proxy-container.js';
 import { makeScratch } from '../support/scratch.js';
+import { until } from '../support/until.js';
 import { renderChecked } from './cluster.js';
 
 export type Output = Readonly<Record<string, string>>;
@@ -55,6 +57,15 @@ export class LiveSite {
     await this.#write(output);
     this.#master = await startHaproxy(this.current, { socket: this.socket, variables });
     await this.takeOver(output);
+  }
+
+  /** As in a Pod, where the updater can measure the memory. */
+  async startInContainer(output: Output, memoryLimit: number, isEnforced = true): Promise<ProxyContainer> {
+    await this.#write(output);
+    const container = startProxyContainer(this.#output, this.socket, memoryLimit, isEnforced);
+    await until(async () => (await this.ask('@1 show info').catch(() => '')).includes('Pid:'));
+    await this.takeOver(output);
+    return container;
   }
 
   /** Starts an updater, as after a restart of rendergate. */

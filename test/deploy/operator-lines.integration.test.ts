@@ -38,6 +38,10 @@ it('takes lines for global and defaults as the manual of HAProxy has them', asyn
   expect(global.match(/set-var .*/g)).toEqual([
     'set-var proc.max_clients int(2000)',
     'set-var proc.max_per_namespace int(2000),div(2)',
+    'set-var proc.window_bytes int(4915200)',
+    'set-var proc.counted_above int(2000),div(2)',
+    'set-var proc.max_kept_alive int(2000),mul(3),div(4)',
+    'set-var proc.upload_room int("${HAPROXY_MEMORY-2147483648}"),mul(2),div(5)',
     'set-var proc.period int(0)',
   ]);
   expect(defaults).toContain(`\n  log-format ${log}\n  option http-server-close\n`);
@@ -48,7 +52,7 @@ it('bounds what HAProxy holds for open files and after a reload, and what a clie
   const [global] = await sections({});
   expect(global).toContain('\n  maxconn 16000\n');
   expect(global).toContain('\n  no strict-limits\n  max-spread-checks 60s\n  hard-stop-after 30m\n');
-  expect((await sections({ 'fd-hard-limit': 4000 }))[0]).not.toMatch(/maxconn|max_clients|max_downloads/);
+  expect((await sections({ 'fd-hard-limit': 4000 }))[0]).not.toMatch(/maxconn|max_clients/);
   // Of an upload over HTTP/2: the default of 64 kB is 5 Mbit/s at a round trip of 100 ms.
   expect(global).toContain('\n  tune.h2.initial-window-size 1048576\n');
 });

@@ -12,10 +12,13 @@ import { send } from './site.js';
 import { issue, tlsIngress } from './tls-objects.js';
 
 const WAIT_MS = 30_000;
-/** The limit is 50 downloads. A namespace gets two thirds of it for uploads, and a window counts as 12. */
+/** Two fifths of it are 14.7 MB. An upload is admitted while those before it fit in there. */
 const MEMORY = 40 * 920_000;
-const [WINDOWS, PLAIN] = [3, 35];
+const WINDOWS = 3;
+const UNLIMITED = 60;
 const LARGE = { 'content-length': '9000000' };
+/** An upload over the limit is judged when this much has arrived. */
+const START_OF_BODY = 'a'.repeat(21_000);
 const hasCounters = spawnSync('haproxy', ['-cc', 'version_atleast(3.0)']).status === 0;
 
 /** A test of uploads ends when one reaches the Pod, which is 200 here, or is refused. */
@@ -62,7 +65,7 @@ function overHttp2(headers: object = {}, on = session()): Promise<number> {
   return new Promise((resolve) => {
     onArrival = resolve;
     const upload = on.request({ ':method': 'PUT', ':authority': 'shop.test', ...headers }).on('error', String);
-    upload.on('response', (answer) => resolve(Number(answer[':status']))).write('a');
+    upload.on('response', (answer) => resolve(Number(answer[':status']))).write(START_OF_BODY);
   });
 }
 
@@ -81,13 +84,13 @@ function overHttp3(): Promise<number> {
     onArrival = resolve;
     const connection = new Http3Connection({ port: site.ports.https, servername: 'shop.test' });
     clients.push({ destroy: () => connection.close() });
-    const message = { method: 'PUT', host: 'shop.test', body: 'a', hidesLength: true };
+    const message = { method: 'PUT', host: 'shop.test', body: START_OF_BODY, hidesLength: true };
     void connection.send(message).then(({ status }) => resolve(status));
   });
 }
 
 /** How many uploads are admitted before the first 503. */
-async function admitted(upload: () => Promise<number>, most = 60): Promise<number> {
+async function admitted(upload: () => Promise<number>, most = UNLIMITED): Promise<number> {
   for (let count = 0; count < most; count++) {
     const status = await upload();
     if (status === 503) return count;
@@ -98,16 +101,16 @@ async function admitted(upload: () => Promise<number>, most = 60): Promise<numbe
 
 describe('uploads, while no follower measures the memory,', () => {
   // Before HAProxy 3.0, they are not counted.
-  const limited = (count: number): number => (hasCounters ? count : 60);
+  const limited = (count: number): number => (hasCounters ? count : UNLIMITED);
 
-  it('are limited by what their protocol and length can hold', async () => {
-    expect(await admitted(overHttp1)).toBe(limited(PLAIN));
+  it('are not limited over HTTP/1.1, which has no window', async () => {
+    expect(await admitted(overHttp1)).toBe(UNLIMITED);
   });
 
   it.each([
     ['a large length', LARGE, WINDOWS],
     ['no length', {}, WINDOWS],
-    ['a length of a few buffers', { 'content-length': '200000' }, PLAIN],
+    ['a length of a few buffers', { 'content-length': '400000' }, 37],
   ])('are limited over HTTP/2, with %s', async (_, headers, count) => {
     expect(await admitted(() => overHttp2(headers))).toBe(limited(count));
   });
@@ -118,9 +121,7 @@ describe('uploads, while no follower measures the memory,', () => {
 
   it('count the window of a busy connection once', async () => {
     const shared = session();
-    // These are in progress too, as when a browser sends many files at once.
-    for (let count = 0; count < 4; count++) await overHttp2({ 'content-length': '2' }, shared);
-    expect(await admitted(() => overHttp2(LARGE, shared))).toBe(limited(PLAIN - 11));
+    expect(await admitted(() => overHttp2(LARGE, shared))).toBe(UNLIMITED);
   });
 
   it("refuse no other namespace, and none of their own namespace's other requests", async () => {

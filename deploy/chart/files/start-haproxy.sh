@@ -30,14 +30,48 @@ case $memory$request$cpus in *[!0-9]*)
   ;;
 esac
 min() { echo $(($1 < $2 ? $1 : $2)); }
-# 8,000 connections for each GiB, of which clients get three quarters. Each can need two files.
-maxconn=$(min $((memory / 1048576 * 8000 / 1024)) 160000) files=$(ulimit -Hn)
+# Clients get three quarters, and idle ones then take two fifths of the memory. Each connection can need two files.
+maxconn=$(min $((memory / 65536)) 160000) files=$(ulimit -Hn)
 [ "$files" = unlimited ] || maxconn=$(min "$maxconn" $((files * 9 / 20)))
 # HAProxy raises this limit to the size of its table of files, but never lowers it. With a higher limit, a command
 # from the master can get a file beyond that table while all sockets are in use, and the worker crashes.
 ulimit -Sn 64
 threads=$(min $((request > 2 ? 2 * request : 4)) "$(min "$cpus" 64)")
 export HAPROXY_MEMORY="$memory" RENDERGATE_MAXCONN="$maxconn" RENDERGATE_THREADS="$threads"
+
+# rendergate sends a line with the workers' process IDs. The answer has the memory in use, its limit, and the open
+# files of the last worker. The memory is that of this container without cached files, or else that of the workers.
+gauge() {
+  while IFS=: read -r _ controller path; do
+    case $controller in '') v2=$path ;; memory) v1=$path ;; esac
+  done </proc/self/cgroup
+  root=${RENDERGATE_CGROUP_ROOT:-/sys/fs/cgroup}
+  for cgroup in "$root$v2" "$root" "$root/memory$v1" "$root/memory" ''; do
+    read -r limit <"$cgroup/memory.max" || read -r limit <"$cgroup/memory.limit_in_bytes" || continue
+    [ "$limit" -le "$memory" ] && break
+  done
+  [ -n "$cgroup" ] || limit=$memory
+  while read -r workers; do
+    used=0
+    if [ -n "$cgroup" ]; then
+      for file in current usage_in_bytes kmem.tcp.usage_in_bytes; do
+        read -r bytes <"$cgroup/memory.$file" && used=$((used + bytes))
+      done
+      while read -r name bytes; do
+        case $name in active_file | inactive_file) used=$((used - bytes)) ;; esac
+      done <"$cgroup/memory.stat"
+    else
+      for worker in $workers; do
+        while read -r name kib _; do [ "$name" != RssAnon: ] || used=$((used + kib * 1024)); done <"/proc/$worker/status"
+      done
+    fi
+    set -- "/proc/${workers##* }"/fd/*
+    echo "$used $limit $#"
+  done
+}
+[ -p "$socket.used" ] || mkfifo -m 600 "$socket.ask" "$socket.used" || exit 1
+gauge <>"$socket.ask" 1<>"$socket.used" 2>/dev/null &
+trap "kill $!" EXIT
 
 # SIGUSR1 lets open requests finish.
 stop() {

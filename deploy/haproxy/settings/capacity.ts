@@ -4,14 +4,11 @@ import { type SafeText, text } from 'rendergate';
 import type { ExtraContext } from '../common/settings.js';
 import { directiveLines } from './directives.js';
 
-/** The defaults are what start-haproxy.sh derives from 2 GiB. */
+/** The defaults apply without start-haproxy.sh. */
 const DEFAULT_MAXCONN = 16000;
 const MAXCONN = `"\${RENDERGATE_MAXCONN-${DEFAULT_MAXCONN}}"`;
 const MEMORY = '"${HAPROXY_MEMORY-2147483648}"';
 
-/** A stalled download fills three of HAProxy's buffers, and the kernel's buffers of two sockets. */
-const DOWNLOAD_BUFFERS = 3;
-const DOWNLOAD_SOCKET_BYTES = 300 * 1024;
 /**
  * From HAProxy 3.1 on, the uploads of an HTTP/2 or HTTP/3 connection can fill a buffer for each stream that it may have.
  * Only a lower limit on streams would make that window smaller.
@@ -60,19 +57,19 @@ export function limitLines(extraContext: ExtraContext, ownLines: string, bufferS
   const isDerived = !FILE_LIMIT.test(ownLines);
   const own = numberIn(ownLines, 'maxconn');
   const clients = own ? `int(${own})` : `int(${MAXCONN}),mul(3),div(4)`;
-  const downloadBytes = DOWNLOAD_BUFFERS * bufferSize + DOWNLOAD_SOCKET_BYTES;
   const directives = directiveLines({
-    'tune.rcvbuf.server': isDerived && !ownLines.includes('tune.rcvbuf.server') && SERVER_RECEIVE_BYTES,
+    'tune.rcvbuf.server': !ownLines.includes('tune.rcvbuf.server') && SERVER_RECEIVE_BYTES,
     'set-var proc.max_clients': (isDerived || 'maxconn' in maxconnWithReserve(extraContext)) && clients,
     // For the TCP services, TLSRoutes and TCPRoutes of one namespace.
     'set-var proc.max_per_namespace': `${clients},div(2)`,
+    // A follower of release 0.6 measures only with this.
     'set-var proc.memory_limit': isDerived && `int(${MEMORY})`,
+    'set-var proc.window_bytes': `int(${windowBytes(ownLines, bufferSize)})`,
+    // The overload manager changes these.
+    'set-var proc.counted_above': `${clients},div(2)`,
+    'set-var proc.max_kept_alive': `${clients},mul(3),div(4)`,
+    'set-var proc.upload_room': `int(${MEMORY}),mul(2),div(5)`,
     'set-var proc.period': 'int(0)',
-    // For the new transfers of all namespaces in one period. One alone gets the downloads that fit in half of it.
-    'set-var proc.max_downloads': isDerived && `int(${MEMORY}),div(2),div(${downloadBytes}),mul(5),div(4)`,
-    // The downloads that take as much memory as one window.
-    'set-var proc.window_weight':
-      isDerived && `int(${Math.ceil(windowBytes(ownLines, bufferSize) / downloadBytes) + 1})`,
   });
   const maxconn = text`.if defined(RENDERGATE_MAXCONN)
   maxconn "\${RENDERGATE_MAXCONN}"
@@ -101,7 +98,7 @@ function windowBytes(ownLines: string, bufferSize: number): number {
 }
 
 /** The last condition of a rule that refuses. It is always true, and counts for rendergate_proxy_refusals_total. */
-export function counted(limit: 'downloads' | 'uploads' | 'connections' | 'in_namespace'): SafeText {
+export function counted(limit: 'downloads' | 'uploads' | 'requests' | 'connections' | 'in_namespace'): SafeText {
   return text`{ var(proc.denied_${limit},0),add(1),set-var(proc.denied_${limit}) -m found }`;
 }
 
@@ -111,9 +108,11 @@ export function counted(limit: 'downloads' | 'uploads' | 'connections' | 'in_nam
  */
 export function connectionLimitRules(): SafeText {
   return text`.if version_atleast(3.0)
+  acl has_many_clients act_conn,sub(proc.max_kept_alive) gt 0
   acl is_full act_conn,sub(proc.max_clients) gt 0
   acl is_reserve_full act_conn,mul(4),div(5),sub(proc.max_clients) gt 0
 .else
+  acl has_many_clients fe_conn,sub(proc.max_kept_alive) gt 0
   acl is_full fe_conn,sub(proc.max_clients) gt 0
   acl is_reserve_full fe_conn,mul(4),div(5),sub(proc.max_clients) gt 0
 .endif
@@ -122,11 +121,9 @@ export function connectionLimitRules(): SafeText {
 }
 
 /** From HAProxy 3.0 on, the shares have stick counters of their own. They follow those of the features and the operator. */
-export function stickCounters(
-  ownLines: string,
-): Record<'allTransfers' | 'transfers' | 'connections' | 'count', number> {
+export function stickCounters(ownLines: string): Record<'uploads' | 'connections' | 'count', number> {
   const first = Math.max(3, numberIn(ownLines, 'tune.stick-counters') ?? 0);
-  return { allTransfers: first, transfers: first + 1, connections: first + 2, count: first + 3 };
+  return { uploads: first, connections: first + 1, count: first + 2 };
 }
 
 export function stickCounterLines(ownLines: string): SafeText {

@@ -5,7 +5,7 @@ import { fallbackMarker } from '../../dataplane/fallback/fallback-marker.js';
 import { startAwaiter } from '../../dataplane/handover/await-start.js';
 import { pinStartingRelease } from '../../dataplane/handover/starting-pin.js';
 import type { CutConnections } from '../../dataplane/reload/old-workers.js';
-import { MemoryGuard } from '../../dataplane/limits/memory-guard.js';
+import { OverloadManager } from '../../dataplane/limits/overload-manager.js';
 import { ProxyUpdater } from '../../dataplane/reload/proxy-updater.js';
 import { parseReloadUrl } from '../../dataplane/reload/reload-url.js';
 import { createReloader, programOf, type ReloadTarget } from '../../dataplane/reload/reload.js';
@@ -38,6 +38,8 @@ export interface ReloadObservers {
 
 const RELOAD_INTERVAL_SECONDS = 3;
 
+const IDLE_CONNECTIONS = { cause: 'idle-connections', reason: 'idle connections are about to lock out new clients' };
+
 const CUT_FIXES: Readonly<Record<CutConnections['cause'], string>> = {
   'old-worker-limit': 'raise --reload-interval or the memory of HAProxy (haproxy.resources.limits.memory in the chart)',
   'hard-stop-after': 'raise hard-stop-after if connections have to last longer',
@@ -55,11 +57,12 @@ export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadO
   if ('socket' in target) pinStartingRelease(flags.output, target.socket, log);
   const { registry } = observers;
   const routeMetrics = 'socket' in target ? new RouteMetrics(target, registry, log) : undefined;
-  const memoryGuard = 'socket' in target ? new MemoryGuard(target, registry, log) : undefined;
+  const closeIdle = (): void => updater.requestReload(IDLE_CONNECTIONS);
+  const overload = 'socket' in target ? new OverloadManager(target.socket, registry, log, closeIdle) : undefined;
   const tracing = 'socket' in target ? new Tracing(target, registry, log) : undefined;
   const onRunning = (version: string): void => {
     routeMetrics?.poll();
-    memoryGuard?.poll();
+    overload?.poll();
     void tracing?.refresh();
     observers.onRunning(version);
   };
@@ -75,7 +78,7 @@ export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadO
   const runtime = usesRuntimeApi ? new RuntimeUpdater(target, log, { onBackendDeleted }) : undefined;
   // Without the Runtime API, an interval would delay endpoint changes too.
   const intervalMs = 1000 * (flags.reloadInterval ?? (runtime === undefined ? 0 : RELOAD_INTERVAL_SECONDS));
-  return new ProxyUpdater({
+  const updater: ProxyUpdater = new ProxyUpdater({
     current: join(flags.output, 'current'),
     program: programOf(target),
     reloader,
@@ -85,12 +88,13 @@ export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadO
     onRunning,
     onClose: () => {
       routeMetrics?.close();
-      memoryGuard?.close();
+      overload?.close();
       tracing?.close();
     },
     metrics,
     log,
   });
+  return updater;
 }
 
 function targetOf({ output, reloadSocket, reloadCommand, reloadUrl }: ReloadFlags): ReloadTarget | undefined {

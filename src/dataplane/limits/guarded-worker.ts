@@ -1,42 +1,45 @@
 import { PROXY_LIMITS, SUFFIXES } from '../../config/shipped-contract.js';
-import type { MasterTarget } from '../reload/master-socket.js';
-import { parseWorkerInfo, workerBytes } from '../reload/worker-memory.js';
+import { groupBy } from '../../util/group-by.js';
 import { STATUS_CLASSES, WorkerConnection, type WorkerInfo } from '../route-metrics/worker-connection.js';
-import { type Holder, type Holding, holdingsOf } from './memory-shares.js';
-import { parseStreams } from './streams.js';
+import { heldBytes, parseStreams, type Stream, windowBytes } from './streams.js';
 
 /** A batch of commands has to fit in one of HAProxy's buffers. */
 const BATCH_SIZE = 100;
 /** A worker without connections is read in full only at every so many measurements. */
 const IDLE_MEASUREMENTS = 6;
+/** Of each namespace's streams that can have a full window, so many are inspected. */
+const SAMPLE_SIZE = 4;
 
-/** One HAProxy worker, as the memory guard reads and instructs it. A method rejects if the worker is gone. */
+export interface HeldStream extends Stream {
+  readonly worker: GuardedWorker;
+  readonly bytes: number;
+  /** It has made no progress for at least this long. */
+  readonly stalledSeconds: number;
+}
+
+/** One HAProxy worker, as the overload manager reads and instructs it. A method rejects if the worker is gone. */
 export class GuardedWorker {
   readonly #totals = new Map<string, number>();
   #idleMeasurements = 0;
+  #mostPoolBytes = 0;
+  #mostSecondsLeft = new Map<string, number>();
+  #refused: readonly string[] = [];
 
   private constructor(
     private readonly connection: WorkerConnection,
     public info: WorkerInfo,
-    /** The container's limit. Undefined if the operator has set limits of their own. */
-    readonly memoryLimit: number | undefined,
-    /** Its estimated size without traffic. */
-    readonly idleBytes: number,
   ) {}
 
-  static async open({ socket, directory }: MasterTarget): Promise<GuardedWorker> {
-    const connection = await WorkerConnection.open(socket + SUFFIXES.limitsSocket);
+  static async open(masterSocket: string): Promise<GuardedWorker> {
+    const connection = await WorkerConnection.open(masterSocket + SUFFIXES.limitsSocket);
     // HAProxy 2.6 needs this for `set var`.
     await connection.ask('experimental-mode on');
-    const limit = valueOf(PROXY_LIMITS.memoryVariable, await connection.ask(`get var ${PROXY_LIMITS.memoryVariable}`));
-    const build = parseWorkerInfo(await connection.ask('show info'));
-    // A publication can replace the files meanwhile.
-    const idleBytes = await workerBytes(directory, build).catch(() => 0);
-    return new GuardedWorker(connection, await connection.info(), limit, idleBytes);
+    return new GuardedWorker(connection, await connection.info());
   }
 
   async refresh(): Promise<void> {
     this.info = await this.connection.info();
+    this.#mostPoolBytes = Math.max(this.#mostPoolBytes, this.info.poolBytes);
     const isIdle = this.info.connections === 0 && !this.info.isStopping;
     this.#idleMeasurements = isIdle ? (this.#idleMeasurements + 1) % IDLE_MEASUREMENTS : 0;
   }
@@ -59,30 +62,52 @@ export class GuardedWorker {
     return this.#added(STATUS_CLASSES.map((code, at) => [code, responses[at] ?? 0]));
   }
 
-  /** Undefined if the list of streams has an unknown format. */
-  async holdings(): Promise<readonly Holding[] | undefined> {
+  async streams(): Promise<HeldStream[]> {
     const streams = parseStreams(await this.connection.ask('show sess'));
-    // The list always has the stream that asks for it.
-    if (streams.count === 0) return undefined;
-    const table = await this.connection.ask(`show table ${PROXY_LIMITS.transferTable} data.conn_cur gt 0`);
+    const groupOf = ({ namespace, state }: Stream): string => `${namespace} ${state}`;
     const windows = new Map<string, number>();
-    for (const [, namespace = '', count] of table.matchAll(PROXY_LIMITS.windowEntry))
-      windows.set(namespace, (windows.get(namespace) ?? 0) + Number(count));
-    return holdingsOf(streams, this.info.poolBytes, windows);
+    const senders = streams.filter(({ state }) => state === 'uploading' || state === 'queued');
+    for (const [group, members] of groupBy(senders, groupOf)) {
+      const sample = members.filter((_, at) => at % Math.ceil(members.length / SAMPLE_SIZE) === 0);
+      const details = await this.connection.askAll(sample.map(({ id }) => `show sess ${id}`));
+      windows.set(group, windowBytes(details, sample.length));
+    }
+    const bytes = heldBytes(streams, this.info.poolBytes, (stream) => windows.get(groupOf(stream)) ?? 0);
+
+    const earlier = this.#mostSecondsLeft;
+    this.#mostSecondsLeft = new Map();
+    return streams.map((stream, at) => {
+      const { identity, secondsLeft } = stream;
+      const most = Math.max(secondsLeft ?? 0, earlier.get(identity) ?? 0);
+      this.#mostSecondsLeft.set(identity, most);
+      return { ...stream, worker: this, bytes: bytes[at] ?? 0, stalledSeconds: most - (secondsLeft ?? most) };
+    });
   }
 
-  /** The transfers so far are measured, so HAProxy stops counting them as if they were blocked. */
-  startPeriod(): Promise<void> {
-    return this.#send([`set var ${PROXY_LIMITS.periodVariable} int(${Date.now()})`]);
+  /** malloc keeps what was freed. Returns false if the pools have not shrunk by that much since the last time. */
+  async trim(leastBytes: number): Promise<boolean> {
+    if (this.#mostPoolBytes - this.info.poolBytes < leastBytes) return false;
+    this.#mostPoolBytes = this.info.poolBytes;
+    // HAProxy trims after it has cleared an ACL. This version of the first ACL does not exist.
+    await this.connection.ask('clear acl @2000000000 #0');
+    return true;
   }
 
-  /** A refusal expires unless it is repeated. */
-  refuse(holders: readonly Holder[]): Promise<void> {
-    const keys = holders.map(({ namespace, direction }) => `${namespace}/${direction}`);
-    return this.#send(keys.map((key) => `set table ${PROXY_LIMITS.transferTable} key ${key} data.conn_cur 0`));
+  setVariables(values: Readonly<Record<string, number>>): Promise<void> {
+    return this.#send(Object.entries(values).map(([name, value]) => `set var ${name} int(${Math.round(value)})`));
   }
 
-  end(streams: readonly Holding[]): Promise<void> {
+  /** A refusal also expires unless it is repeated, so a dead follower leaves nobody refused. */
+  refuse(holders: readonly string[]): Promise<void> {
+    const released = this.#refused.filter((holder) => !holders.includes(holder));
+    this.#refused = holders;
+    return this.#send([
+      ...holders.map((key) => `set table ${PROXY_LIMITS.holderTable} key ${key} data.conn_cur 0`),
+      ...released.map((key) => `clear table ${PROXY_LIMITS.holderTable} key ${key}`),
+    ]);
+  }
+
+  end(streams: readonly Stream[]): Promise<void> {
     return this.#send(streams.map(({ id }) => `shutdown session ${id}`));
   }
 

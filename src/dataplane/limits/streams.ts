@@ -1,40 +1,81 @@
+// Estimates who holds a worker's memory. The estimate never decides whether the proxy acts.
 import { namespaceOfBackend } from '../../config/shipped-contract.js';
 
-export type Direction = 'uploads' | 'downloads';
+/** A write timeout runs only while data waits. HAProxy 2.6 lists timeouts for the channels, and later versions for the ends. */
+const STATES = {
+  uploading: / rq\[[^\]]*wx=(\d\w+)| scb=\[[^\]]*wex=(\d\w+)/,
+  downloading: / rp\[[^\]]*wx=(\d\w+)| scf=\[[^\]]*wex=(\d\w+)/,
+  // It has no connection to a server yet.
+  queued: / scb=\[[0-7],/,
+  // The response's analyser 0x400000 waits for its head.
+  waiting: / rp\[[^\]]*an=[\da-f]*[4-7c-f][\da-f]{5}h(?:,rx=(\d\w+)|.* scb=\[[^\]]*rex=(\d\w+))?/,
+  open: /./,
+};
 
-/** A request, tunnel or TCP connection whose receiver takes data more slowly than it arrives. */
-export interface BlockedStream {
+export type State = keyof typeof STATES;
+
+export interface Stream {
   readonly id: string;
-  /** Empty for a connection of the proxy to itself. */
+  /** HAProxy reuses an ID at once, so this also has the client and the backend. */
+  readonly identity: string;
   readonly namespace: string;
-  readonly direction: Direction;
-  /** The address and port of its connection. */
-  readonly client: string;
+  readonly state: State;
+  /** Until the timeout of its state. Any progress restarts that timeout. */
+  readonly secondsLeft: number | undefined;
 }
 
-export interface Streams {
-  readonly count: number;
-  readonly blocked: readonly BlockedStream[];
+const STREAM = /^((0x[\da-f]+): proto=\S+ src=\S+ fe=\S+ be=(\S*_\S*)) .*/gm;
+
+/** Reads the answer to `show sess`. The proxy's own streams have no namespace, and are left out. */
+export function parseStreams(answer: string): Stream[] {
+  return [...answer.matchAll(STREAM)].map(([line, identity = '', id = '', backend = '']) => {
+    const state = (Object.keys(STATES) as State[]).find((name) => STATES[name].test(line)) ?? 'open';
+    const secondsLeft = secondsOf(STATES[state].exec(line)?.slice(1).join('') ?? '');
+    return { id, identity: `${identity} ${state}`, namespace: namespaceOfBackend(backend), state, secondsLeft };
+  });
 }
 
-const STREAM = /^(0x[\da-f]+): proto=\S+ src=(\S+) fe=\S+ be=(\S+) .*/gm;
+/** From an hour on, HAProxy leaves out the seconds, and no progress can be told. */
+function secondsOf(time: string): number | undefined {
+  const [matched, minutes = 0, seconds = 0] = /^(?:(\d+)m)?(?:(\d+)s)?$/.exec(time) ?? [];
+  return matched ? 60 * Number(minutes) + Number(seconds) : undefined;
+}
 
-/** A write timeout runs only while data waits. HAProxy 2.6 lists it for the channel, and later versions for the receiver. */
-const WAITS_FOR_SERVER = / rq\[[^\]]*wx=\d| scb=\[[^\]]*wex=\d/;
-const WAITS_FOR_CLIENT = / rp\[[^\]]*wx=\d| scf=\[[^\]]*wex=\d/;
-/** The request has data, and no connection to a server yet, as in a queue. */
-const WAITS_FOR_CONNECTION = / rq\[f=\w+,i=[1-9].* scb=\[[0-7],/;
+const BUFFER_BYTES = 48 * 1024;
+/** What a stream takes of the pools at least. */
+const POOL_BYTES = {
+  uploading: 3 * BUFFER_BYTES,
+  downloading: 3 * BUFFER_BYTES,
+  queued: 8192,
+  waiting: 8192,
+  open: 4096,
+};
+/** The kernel's buffers of two full sockets. */
+const SOCKET_BYTES = 300 * 1024;
+const FULL_WINDOW_BUFFERS = 100;
 
-/** Reads the answer to `show sess`. */
-export function parseStreams(answer: string): Streams {
-  const blocked: BlockedStream[] = [];
-  let count = 0;
-  for (const [line, id = '', client = '', backend = ''] of answer.matchAll(STREAM)) {
-    count++;
-    const isUpload = WAITS_FOR_SERVER.test(line) || WAITS_FOR_CONNECTION.test(line);
-    if (!isUpload && !WAITS_FOR_CLIENT.test(line)) continue;
-    const namespace = backend.includes('_') ? namespaceOfBackend(backend) : '';
-    blocked.push({ id, namespace, client, direction: isUpload ? 'uploads' : 'downloads' });
-  }
-  return { count, blocked };
+export function isBlocked({ state }: Stream): boolean {
+  return state === 'uploading' || state === 'downloading';
+}
+
+/** The mean of what the streams in the answers to `show sess ID` have in HTTP/2 or HTTP/3 windows. */
+export function windowBytes(answers: string, count: number): number {
+  let buffers = FULL_WINDOW_BUFFERS * (answers.match(/ co0=.* mux=QUIC/g)?.length ?? 0);
+  for (const [, held] of answers.matchAll(/ \.rxbuf\.c=(\d+)/g)) buffers += Number(held);
+  return (buffers * BUFFER_BYTES) / count;
+}
+
+/** The bytes of each stream. What is left of the pools belongs to the requests that keep a large copy for a retry. */
+export function heldBytes(
+  streams: readonly Stream[],
+  poolBytes: number,
+  windowOf: (stream: Stream) => number,
+): number[] {
+  const least = (stream: Stream): number => POOL_BYTES[stream.state] + windowOf(stream);
+  const hasCopy = ({ state }: Stream): boolean => state === 'queued' || state === 'waiting';
+  const rest = Math.max(0, poolBytes - streams.reduce((sum, stream) => sum + least(stream), 0));
+  const copyBytes = Math.min(rest / streams.filter(hasCopy).length, 2 * BUFFER_BYTES);
+  return streams.map(
+    (stream) => least(stream) + (hasCopy(stream) ? copyBytes : 0) + (isBlocked(stream) ? SOCKET_BYTES : 0),
+  );
 }

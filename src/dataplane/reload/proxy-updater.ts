@@ -52,6 +52,8 @@ export class ProxyUpdater implements Reloader {
   #pending: ReloadReason | undefined = START;
   /** What the last update left for a reload. */
   #remaining: ReloadReason | undefined;
+  /** Why a reload is wanted although nothing has changed. */
+  #requested: ReloadReason | undefined;
   /** False until a reload succeeds or the worker is taken over, and after a reload fails. Only a reload clears `#pending` then. */
   #isLoaded = false;
   /** A publication failed, possibly after it had switched the directory. */
@@ -125,6 +127,12 @@ export class ProxyUpdater implements Reloader {
     });
   }
 
+  /** The next `needsReload` reports it. */
+  requestReload(reason: ReloadReason): void {
+    this.#requested = reason;
+    this.#pending ??= reason;
+  }
+
   close(): void {
     this.options.runtime?.close();
     this.options.onClose?.();
@@ -163,6 +171,7 @@ export class ProxyUpdater implements Reloader {
     const started = performance.now();
     log.info(pending, `reloading ${program}`);
     this.#isLoaded = false;
+    this.#requested = undefined;
     let caughtUp: Promise<void> | undefined;
     const hooks: LoadHooks = {
       withRelease: (enter) => this.#exclusive(() => this.#withRelease(enter)),
@@ -206,7 +215,7 @@ export class ProxyUpdater implements Reloader {
   }
 
   #setPending(pending: ReloadReason | undefined): void {
-    this.#pending = pending;
+    this.#pending = pending ?? this.#requested;
     if (pending === undefined) this.#running = this.#published;
     this.options.metrics.setReloadPending(pending !== undefined);
   }

@@ -12,6 +12,8 @@ export interface WorkerInfo {
   /** A reload has replaced the worker, or HAProxy is shutting down. */
   readonly isStopping: boolean;
   readonly connections: number;
+  readonly maxConnections: number;
+  readonly maxSockets: number;
   /** What its buffers, streams and table entries take now. */
   readonly poolBytes: number;
 }
@@ -63,6 +65,8 @@ export class WorkerConnection {
       uptimeMs: 1000 * field('Uptime_sec'),
       isStopping: field('Stopping') === 1,
       connections: field('CurrConns'),
+      maxConnections: field('Maxconn'),
+      maxSockets: field('Maxsock'),
       poolBytes: field('PoolUsed_bytes'),
     };
   }

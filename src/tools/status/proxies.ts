@@ -5,6 +5,7 @@ import { comparePositions, type Position } from '../../dataplane/publish/publish
 import { HAPROXY_NAME } from '../../install/manifest.js';
 import type { Install } from '../live/install.js';
 import { limitPeerWarnings } from './limit-peers.js';
+import { overloadWarning } from './overload.js';
 import { askPod, gaugesOf, healthOf, listPods, notReady, type Pod, portStateOf } from './pods.js';
 import type { Findings, Problem, ProxyStatus } from './report.js';
 import { publicationOf } from './servers.js';
@@ -122,6 +123,8 @@ async function inspect(
   if (ready && state === 'unknown' && install.gaps.size === 0) install.gaps.add(`Pod ${name} sent no valid report`);
   const proxy = { name, ready, restarts, haproxyVersion: report?.version, state } as const;
   const warnings = (facts?.warnings ?? []).map((warning) => linkWarning(install, pod, warning));
+  const overload = checks && (await overloadWarning(install, pod));
+  if (overload !== undefined) warnings.push(overload);
   if (!ready) return { proxy, warnings, problem: notReady(install, pod, checks) };
   // A new Pod may not start either, so deleting this one is no fix.
   const fix =

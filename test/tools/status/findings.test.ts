@@ -57,6 +57,18 @@ it.each([
   expect([...install.gaps]).toEqual([]);
 });
 
+it.each([
+  [[], []],
+  [['trim', 'close-idle', 'refuse'], [{ type: 'overloaded', cause: expect.stringContaining('the step "refuse"') }]],
+])('shows the strongest of the steps %j against overload', async (steps, warnings) => {
+  const lines = ['trim', 'close-idle', 'refuse', 'end'].map(
+    (step) => `\nrendergate_proxy_overload{step="${step}"} ${Number(steps.includes(step))}`,
+  );
+  const health = JSON.stringify({ checks: [], facts: {} });
+  const install = installWith(async ({ path }) => (path.endsWith('/metrics') ? `${lines.join('')}\n` : health));
+  expect((await proxyFindings(install)).warnings).toMatchObject(warnings);
+});
+
 it('warns of a proxy that cannot reach its peers, and accepts a closed status port', async () => {
   const items = ['cut', 'fine', 'closed'].map((name) => ({
     metadata: { name },

@@ -1,0 +1,14 @@
+import { OVERLOAD_FIX, OVERLOAD_METRIC, OVERLOAD_STEPS } from '../../dataplane/limits/overload-report.js';
+import type { Install } from '../live/install.js';
+import { gaugesOf, type Pod } from './pods.js';
+import type { Problem } from './report.js';
+
+/** The strongest step that the proxy takes against overload now. */
+export async function overloadWarning(install: Install, pod: Pod): Promise<Problem | undefined> {
+  const isSet = await gaugesOf(install, pod);
+  const current = Object.entries(OVERLOAD_STEPS).findLast(([step]) => isSet(`${OVERLOAD_METRIC}{step="${step}"}`));
+  if (current === undefined) return undefined;
+  const [step, effect] = current;
+  const cause = `it is short of memory or sockets, and at the step "${step}": ${effect}`;
+  return { subject: `Pod ${pod.name}`, type: 'overloaded', cause, fix: OVERLOAD_FIX };
+}
