@@ -114,7 +114,9 @@ it.each(program().commands.map((command) => command.name()))('%s has the same fl
 
 it('tries each command that can read both manifests and a cluster', () => {
   const tried = WITHOUT_CLUSTER.map(([line]) => line.split(' ')[0]);
-  const readsBoth = program().commands.filter(({ options }) => ['--kube', '--resources'].every((flag) => options.some(({ long }) => long === flag)));
+  const readsBoth = program().commands.filter(({ options }) =>
+    ['--kube', '--resources'].every((flag) => options.some(({ long }) => long === flag)),
+  );
   // These run until they are stopped.
   const untried = ['playground', 'serve'];
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CHART, eventually, type Installation, OWN, type Scenario, TENANTS, WAIT } from './installation.js';
+import { overload } from './overload.js';
 import { containerOf, idOf, isReady, namesOf } from './pods.js';
 
 const upgrade = (install, ...options) => install.helm('upgrade', 'rendergate', CHART, '--reuse-values', ...options);
@@ -213,6 +214,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'broken-follower': brokenFollower,
   'dead-follower': deadFollower,
   'clean-stops': cleanStops,
+  overload,
   'out-of-memory': outOfMemory,
   'power-cut': powerCut,
   'no-servers': noServers,
