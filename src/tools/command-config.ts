@@ -4,12 +4,16 @@ import { createHaproxyChecker } from '../check/haproxy-checker.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { withSuspectSettings } from '../config/settings/suspect-settings.js';
 import { warn } from '../input/summary.js';
+import { SHIPPED_CONFIG } from '../util/package-root.js';
 import { UsageError } from '../util/usage-error.js';
 import { PartialChecker } from './offline/partial-checker.js';
 
+/** The package's own files do not change while a command runs. */
+let shipped: RenderConfig | undefined;
+
 /** Loads the `--config` of a command and prints its warnings. Throws ConfigError. */
 export function loadCommandConfig(path: string): RenderConfig {
-  const config = loadCheckedConfig(path);
+  const config = path === SHIPPED_CONFIG ? (shipped ??= loadCheckedConfig(path)) : loadCheckedConfig(path);
   config.warnings?.forEach(warn);
   return config;
 }

@@ -1,5 +1,5 @@
 // A child process that runs one offline command after another, so that the program and the templates are loaded only once.
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -15,14 +15,26 @@ const { runCommand } = await import('../../src/cli/run.js');
 keepThreads();
 setDefaultThreadStart(borrowThread);
 
-/** Commands read descriptor 0 directly. A file that is opened takes the lowest free descriptor. */
-function replaceStdin(input: string): void {
+/**
+ * Commands read descriptor 0 directly, and a file that is opened takes the lowest free descriptor. That is safe only
+ * while no other thread opens files, so all commands share one file. Returns a descriptor that appends to it.
+ */
+function openStdin(): number {
   const folder = mkdtempSync(join(tmpdir(), 'rg-stdin-'));
   const file = join(folder, 'stdin');
-  writeFileSync(file, input);
+  const writer = openSync(file, 'a');
   closeSync(0);
   if (openSync(file, 'r') !== 0) throw new Error('standard input could not be replaced');
   rmSync(folder, { recursive: true });
+  return writer;
+}
+
+const stdinWriter = openStdin();
+
+function replaceStdin(input: string): void {
+  // An earlier command may have left its input unread.
+  readFileSync(0);
+  writeFileSync(stdinWriter, input);
   forgetStreams();
 }
 

@@ -4,7 +4,6 @@ import { postRequest } from '../admission/posting.js';
 import { configOf } from '../differential/workload.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { openRooted } from '../support/runtime-world.js';
-import { borrowThread } from '../support/shared-threads.js';
 
 const TEMPLATE = `<% const secret = item.spec.secret && resources.secrets.find(item.metadata.namespace, item.spec.secret); %>
 <% for (const line of item.spec.lines) { %>
@@ -62,7 +61,6 @@ export async function openSites(config, objects, output?: string) {
     checker,
     output,
     onCheck,
-    startThread: borrowThread,
   });
   const { coordinator, host } = world.runtime;
   await coordinator.settled();

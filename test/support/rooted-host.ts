@@ -3,13 +3,14 @@ import type { ReviewRender } from '../../src/render/protocol/messages.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { RenderHandles } from '../../src/render/host/render-handles.js';
 import { RenderHost } from '../../src/render/host/render-host.js';
+import { borrowThread } from './shared-threads.js';
 
 /** For renders that last until the host is closed. */
 export const KEPT = new RenderHandles(() => undefined);
 
 /** A render host with a real thread whose first render of these objects is accepted. */
 export async function rootedHost(config: RenderConfig, objects: readonly ObjectChange[] = []): Promise<RenderHost> {
-  const host = new RenderHost({ config, objects: () => objects });
+  const host = new RenderHost({ config, objects: () => objects, startThread: borrowThread });
   const reply = await reconcile(host);
   if (reply.kind !== 'rendered') {
     await host.close();

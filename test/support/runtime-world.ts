@@ -10,8 +10,9 @@ import { createReloader, type Reloader, type ReloadTarget } from '../../src/data
 import type { Applier, ApplyReport } from '../../src/reconcile/rollout/applier.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { ScriptedChecker } from './scripted-checker.js';
+import { borrowThread } from './shared-threads.js';
 
-export interface WorldOptions extends Pick<RuntimeOptions, 'fallback' | 'onCheck' | 'startThread'> {
+export interface WorldOptions extends Pick<RuntimeOptions, 'fallback' | 'onCheck'> {
   readonly config: RenderConfig;
   readonly objects?: readonly ObjectChange[];
   readonly checker?: Checker;
@@ -80,7 +81,7 @@ export function openWorld(options: WorldOptions): World {
     onApply: (report) => applies.push(report),
     ...(outcome === undefined ? {} : { outcome }),
     fallback: options.fallback,
-    startThread: options.startThread,
+    startThread: borrowThread,
     onCheck: (...check) => options.onCheck?.(...check),
     credentials: options.credentials,
     urlBounds: options.urlBounds,

@@ -125,14 +125,16 @@ export class TestCluster {
     return events;
   }
 
-  /** Repeats an assertion until it holds. */
+  /** Repeats an assertion until it holds. Most run kubectl, so the pauses grow. */
   async eventually<T>(assertion: () => Promise<T>): Promise<T> {
-    for (const deadline = performance.now() + WAIT_MS; ; await setTimeout(500)) {
+    const deadline = performance.now() + WAIT_MS;
+    for (let pauseMs = 500; ; pauseMs = Math.min(pauseMs + 250, 1_500)) {
       try {
         return await assertion();
       } catch (error) {
         if (performance.now() > deadline || this.#endedWith !== undefined) throw error;
       }
+      await setTimeout(pauseMs);
     }
   }
 
@@ -161,7 +163,12 @@ export class TestCluster {
   /** Starts a program in the node's network, with an administrator's kubeconfig. */
   spawn(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
     this.#assertRunning();
-    const env = { PATH, HOME: this.directory, KUBECONFIG: join(this.directory, 'kubeconfig') };
+    const env = {
+      PATH,
+      HOME: this.directory,
+      KUBECONFIG: join(this.directory, 'kubeconfig'),
+      GOGC: process.env['GOGC'],
+    };
     const child = spawn('nsenter', [`--target=${String(this.#node.pid)}`, '--net', program, ...args], {
       env,
       cwd: this.directory,
