@@ -1976,7 +1976,7 @@ spec:
                   echo "$used $limit $#"
                 done
               }
-              [ -p "$socket.used" ] || mkfifo -m 600 "$socket.ask" "$socket.used" || exit 1
+              for pipe in "$socket.ask" "$socket.used"; do [ -p "$pipe" ] || mkfifo -m 600 "$pipe" || exit 1; done
               gauge <>"$socket.ask" 1<>"$socket.used" 2>/dev/null &
               trap "kill $!" EXIT
 

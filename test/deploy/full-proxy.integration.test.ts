@@ -133,13 +133,15 @@ describe('a proxy with little memory, which no follower measures,', () => {
   it('refuses new clients at the limit, and serves probes and connected clients', async () => {
     const connected = new Agent({ keepAlive: true });
     const statuses = [await statusOf('/', connected)];
-    // Requests that are in progress together would exceed the namespace's share first.
-    while (statuses.length < CLIENTS) statuses.push(await statusOf('/'));
+    // Idle connections would give way, but these have not sent their request yet.
+    for (let count = 1; count < CLIENTS; count++)
+      sockets.push(connect(site.ports.http, '127.0.0.1').on('error', String));
+    await until(async () => (await connections()) === CLIENTS, WAIT_MS, 'a full proxy');
     statuses.push(...(await Promise.all(Array.from({ length: CLIENTS }, () => statusOf('/')))));
 
-    expect(statuses).toEqual([...Array<number>(CLIENTS).fill(200), ...Array<number>(CLIENTS).fill(0)]);
+    expect(statuses).toEqual([200, ...Array<number>(CLIENTS).fill(0)]);
     expect((await send({ host: 'pod', path: '/healthz' }, site.ports.status)).status).toBe(200);
-    expect(await statusOf('/', connected)).toBe(200);
+    expect([await statusOf('/', connected), await statusOf('/', connected)]).toEqual([200, 200]);
   });
 
   it.each(['an Ingress', 'a route'])(

@@ -1,3 +1,5 @@
+import { connect } from 'node:http2';
+import { closeAtEnd } from '../support/cleanup.js';
 import { until } from '../support/until.js';
 import { LARGE, PIECE, startProxy, WAIT_MS } from './heavy-traffic.js';
 
@@ -103,11 +105,12 @@ describe('a sudden flood that its receiver does not read', () => {
     180_000,
   );
 
-  it('is still counted after a reload, and forgotten when it ends', async () => {
-    const proxy = await startProxy(MEMORY);
+  it('is refused with a raised maxconn and after a reload, and forgotten when it ends', async () => {
+    const settings = { global: { maxconn: 6_000 } };
+    const proxy = await startProxy(MEMORY, { extraContext: settings });
     const isRefused = async () => (await proxy.statusOf({ ...download, path: '/page' })) === 503;
     await flood(proxy, download);
-    await proxy.site.deploy(await proxy.site.render(proxy.objects, { defaults: { retries: 2 } }));
+    await proxy.site.deploy(await proxy.site.render(proxy.objects, { ...settings, defaults: { retries: 2 } }));
     await until(isRefused, WAIT_MS, 'a refusal by the new worker');
 
     await proxy.endAll();
@@ -132,3 +135,21 @@ it(
   },
   WAIT_MS,
 );
+
+it('ends stalled streams when two namespaces together hold all sockets', async () => {
+  const proxy = await startProxy(2 ** 31, { extraContext: { global: { maxconn: 600 } } });
+  const moving = await proxy.call({ protocol: 1, host: 'api.test', path: '/stream' });
+  for (const host of ['shop.test', 'blog.test']) {
+    for (let client = 0; client < 9; client++) {
+      const session = connect(`http://127.0.0.1:${proxy.site.ports.http}`).on('error', String);
+      closeAtEnd(() => session.destroy());
+      for (let count = 0; count < 100; count++)
+        session.request({ ':authority': host, ':path': '/hung' }).on('error', String);
+    }
+  }
+
+  await until(async () => (await proxy.holders()).includes('shop/requests'), WAIT_MS, 'a refusal');
+  await until(async () => (await proxy.refusals())['blocked-transfers'] > 0, WAIT_MS, 'ended streams');
+
+  expect([moving.stream.destroyed, proxy.container.death()]).toEqual([false, undefined]);
+});

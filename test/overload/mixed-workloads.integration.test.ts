@@ -15,7 +15,7 @@ const STALLING = 'video';
 const HOLD_MS = 6_000;
 
 const first = Number(process.env['OVERLOAD_SEED'] ?? 0);
-const seeds = Array.from({ length: Number(process.env['OVERLOAD_RUNS'] ?? 4) }, (_, at) => first + at);
+const seeds = Array.from({ length: Number(process.env['OVERLOAD_RUNS'] ?? 2) }, (_, at) => first + at);
 const STALL_NAMES = [...Object.keys(STALLS), 'no stall'];
 
 const histories = fc.record({

@@ -25,8 +25,8 @@ export function downloadLimitRules(): SafeText {
   acl is_refusing var(proc.counted_above) -m int eq 0
   acl is_light res.hdr_val(content-length) -m int le ${SMALL_BYTES}
   http-response deny deny_status 503 if is_refusing !is_light { method GET } { status 101 200 206 } ${isRefused(namespaceOfBackend(text`be_name`), 'downloads')} ${counted('downloads')}
-  # Idle connections must leave room for new clients.
-  http-after-response set-header Connection close if has_many_clients { fc_http_major 1 } { status ge 200 }
+  # Idle connections must leave room for new clients. A client that reuses its connection keeps its place.
+  http-after-response set-header Connection close if has_many_clients { http_first_req } { fc_http_major 1 } { status ge 200 }
   acl is_no_upload method GET HEAD OPTIONS DELETE CONNECT
   acl is_no_upload req.hdr_val(content-length) -m int le ${SMALL_BYTES}
 `;

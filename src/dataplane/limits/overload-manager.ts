@@ -16,14 +16,20 @@ const MEMORY = { trim: 0.5, closeIdle: 0.55, refuse: 0.6, end: 0.8, endAtOnce: 0
 const SOCKETS = { refuse: 0.85, end: 0.92, endAtOnce: 0.98 };
 /** Shares of `maxconn`, of which clients get three quarters. settings/capacity.ts starts with `count` and `keepAlive`. */
 const CONNECTIONS = { keepAliveIfShort: 1 / 16, count: 3 / 8, keepAlive: 9 / 16, reload: 0.6 };
-/** Shares of the memory limit. While the use grows by `filling`, new uploads are still filling their windows. */
-const FILLING = 0.05;
+/** Shares of the memory limit. While the use grows by `FILLING`, new uploads are still filling their windows. */
+const FILLING = 0.01;
+const GROWING = 0.001;
 const WORTH_TRIMMING = 0.02;
 /** A pause ends before a flood at this speed could fill the free memory. */
 const FLOOD_BYTES_PER_MS = 1_000_000;
 const PAUSE_MS = { least: 50, most: 500 };
 const RELOAD_INTERVAL_MS = 30_000;
 const KINDS: Partial<Record<State, string>> = { uploading: 'uploads', downloading: 'downloads' };
+
+/** Half of what is free below 90%, so that the bursts of two namespaces fit. */
+function uploadRoomOf(memory: number): number {
+  return Math.max(0.9 - memory, 0.1) / 2;
+}
 
 /**
  * Keeps a local HAProxy within its memory and its sockets (docs/internals/data-plane.md#overload-manager).
@@ -92,7 +98,7 @@ export class OverloadManager {
       [PROXY_LIMITS.keptAliveVariable]: keptAlive,
       // HAProxy finds a request's namespace only above this many connections.
       [PROXY_LIMITS.countedVariable]: refused.length > 0 ? 0 : maxConnections * CONNECTIONS.count,
-      [PROXY_LIMITS.uploadRoomVariable]: (Math.max(0.9 - memory, 0.1) / 2) * usage.memoryLimit,
+      [PROXY_LIMITS.uploadRoomVariable]: uploadRoomOf(memory) * usage.memoryLimit,
       ...(growth < FILLING && { [PROXY_LIMITS.periodVariable]: Date.now() }),
     };
     await this.#workers.each(async (worker) => {
@@ -108,7 +114,7 @@ export class OverloadManager {
       end: ended.length > 0,
     };
     this.#report({ ...usage, socketLimit: maxSockets }, steps, refused);
-    return growth > 0.001 ? 0 : (usage.memoryLimit - usage.memoryBytes) / FLOOD_BYTES_PER_MS;
+    return growth > GROWING ? 0 : (usage.memoryLimit - usage.memoryBytes) / FLOOD_BYTES_PER_MS;
   }
 
   #onUnmeasured(error: unknown): number {
@@ -129,10 +135,11 @@ export class OverloadManager {
     return { usage: hasTrimmed ? await measure() : usage, hasTrimmed };
   }
 
-  /** Only a reload closes those. A connection with a request in progress has a second socket, to its server. */
-  #closeIdleHttp2({ connections, maxConnections }: WorkerInfo, { sockets }: Usage): void {
-    const areMostIdle = sockets - connections < connections / 2;
-    if (connections < CONNECTIONS.reload * maxConnections || !areMostIdle) return;
+  /** Only a reload closes those. */
+  #closeIdleHttp2({ connections, maxConnections, isStopping }: WorkerInfo, { sockets }: Usage): void {
+    // A busy connection has two sockets. An idle one has one, or one and a half while TLS is passed through.
+    const areManyIdle = sockets < 1.75 * connections;
+    if (isStopping || connections < CONNECTIONS.reload * maxConnections || !areManyIdle) return;
     if (performance.now() - this.#reloadedAt < RELOAD_INTERVAL_MS) return;
     this.#reloadedAt = performance.now();
     this.requestReload();
@@ -141,16 +148,15 @@ export class OverloadManager {
   async #relief(usage: Usage, newest: GuardedWorker): Promise<Relief<HeldStream>> {
     const memory = usage.memoryBytes / usage.memoryLimit;
     const sockets = usage.sockets / newest.info.maxSockets;
-    const streams: HeldStream[][] = [];
-    if (memory >= MEMORY.refuse || sockets >= SOCKETS.refuse)
-      await this.#workers.each(async (worker) => void streams.push(await worker.streams()));
+    if (memory < MEMORY.refuse && sockets < SOCKETS.refuse) return { refused: [], ended: [] };
+    const lists: HeldStream[][] = [];
+    await this.#workers.each(async (worker) => void lists.push(await worker.streams()));
+    const streams = lists.flat();
     const holding = (stream: HeldStream, kind: string, share: number) => {
       return { ...stream, holder: `${stream.namespace}/${kind}`, share, isBlocked: isBlocked(stream) };
     };
-    const ofMemory = streams
-      .flat()
-      .map((one) => holding(one, KINDS[one.state] ?? 'requests', one.bytes / usage.memoryLimit));
-    const connected = streams.flat().filter(({ worker, state }) => worker === newest && state !== 'queued');
+    const ofMemory = streams.map((one) => holding(one, KINDS[one.state] ?? 'requests', one.bytes / usage.memoryLimit));
+    const connected = streams.filter(({ worker, state }) => worker === newest && state !== 'queued');
     const ofSockets = connected.map((one) => holding(one, 'requests', 1 / newest.info.maxSockets));
     const reliefs = [reliefOf(memory, MEMORY, ofMemory), reliefOf(sockets, SOCKETS, ofSockets)];
     return { refused: reliefs.flatMap(({ refused }) => refused), ended: reliefs.flatMap(({ ended }) => ended) };

@@ -16,6 +16,7 @@ export interface Holding {
   readonly share: number;
   readonly isBlocked: boolean;
   readonly stalledSeconds: number;
+  readonly ageSeconds: number;
 }
 
 export interface Relief<Held> {
@@ -43,12 +44,14 @@ export function reliefOf<Held extends Holding>(
   const least = Math.max(free, SMALL_SHARE, ...accounts.map(({ share }) => share / 2));
   const largest = accounts.filter(({ share }) => share >= least);
 
-  const candidates = largest
-    .flatMap(({ held }) => held)
-    .filter(
-      ({ stalledSeconds, isBlocked }) => stalledSeconds >= STALLED_SECONDS || (isBlocked && used >= steps.endAtOnce),
-    )
-    .sort((one, other) => other.stalledSeconds - one.stalledSeconds);
+  const held = largest.flatMap((account) => account.held);
+  const stalled = held.filter(({ stalledSeconds }) => stalledSeconds >= STALLED_SECONDS);
+  const blocked = held.filter(({ isBlocked, stalledSeconds }) => isBlocked && stalledSeconds < STALLED_SECONDS);
+  const candidates = [
+    ...stalled.sort((one, other) => other.stalledSeconds - one.stalledSeconds),
+    // The transfers of a flood are younger than those that were moving before it.
+    ...(used < steps.endAtOnce ? [] : blocked.sort((one, other) => one.ageSeconds - other.ageSeconds)),
+  ];
   const ended: Held[] = [];
   let excess = used < steps.end ? 0 : used - steps.end + MARGIN;
   for (const holding of candidates) {

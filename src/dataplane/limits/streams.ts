@@ -22,8 +22,10 @@ export interface Stream {
   readonly state: State;
   /** Until the timeout of its state. Any progress restarts that timeout. */
   readonly secondsLeft: number | undefined;
+  readonly ageSeconds: number;
 }
 
+const HOUR_SECONDS = 3_600;
 const STREAM = /^((0x[\da-f]+): proto=\S+ src=\S+ fe=\S+ be=(\S*_\S*)) .*/gm;
 
 /** Reads the answer to `show sess`. The proxy's own streams have no namespace, and are left out. */
@@ -31,7 +33,15 @@ export function parseStreams(answer: string): Stream[] {
   return [...answer.matchAll(STREAM)].map(([line, identity = '', id = '', backend = '']) => {
     const state = (Object.keys(STATES) as State[]).find((name) => STATES[name].test(line)) ?? 'open';
     const secondsLeft = secondsOf(STATES[state].exec(line)?.slice(1).join('') ?? '');
-    return { id, identity: `${identity} ${state}`, namespace: namespaceOfBackend(backend), state, secondsLeft };
+    const ageSeconds = secondsOf(/ age=(\S+)/.exec(line)?.[1] ?? '') ?? HOUR_SECONDS;
+    return {
+      id,
+      identity: `${identity} ${state}`,
+      namespace: namespaceOfBackend(backend),
+      state,
+      secondsLeft,
+      ageSeconds,
+    };
   });
 }
 

@@ -5,7 +5,14 @@ const STEPS = { refuse: 0.6, end: 0.8, endAtOnce: 0.92 };
 
 /** Streams of one percent each. */
 function streams(holder: string, count: number, more = {}) {
-  return Array.from({ length: count }, () => ({ holder, share: 0.01, isBlocked: true, stalledSeconds: 0, ...more }));
+  return Array.from({ length: count }, () => ({
+    holder,
+    share: 0.01,
+    isBlocked: true,
+    stalledSeconds: 0,
+    ageSeconds: 1,
+    ...more,
+  }));
 }
 
 it('does nothing below the measured threshold, whatever the estimate says', () => {
@@ -44,4 +51,10 @@ it('ends a stream that moves only before the proxy fails, and only if it is bloc
   const holdings = [...streams('shop', 50, { isBlocked: false }), ...blocked];
   expect(reliefOf(0.91, STEPS, holdings).ended).toEqual([]);
   expect(reliefOf(0.93, STEPS, holdings).ended).toEqual(blocked);
+});
+
+it('ends the newest of those first', () => {
+  const flood = streams('shop', 40);
+  const holdings = [...streams('shop', 5, { ageSeconds: 30, stalledSeconds: 1 }), ...flood];
+  expect(reliefOf(0.945, STEPS, holdings).ended).toEqual(flood.slice(0, 20));
 });
