@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Document, isCollection, isScalar, isSeq, type Pair, parseDocument, visit } from 'yaml';
 
 import { parseConfig } from '../../src/config/parse-config.js';
-import { templateReader } from '../../src/config/source/read-files.js';
+import { readingOnce, templateReader } from '../../src/config/source/read-files.js';
 import { ConfigError } from '../../src/config/render-config.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 
@@ -13,17 +13,7 @@ const SHIPPED = readFileSync(join(SHIPPED_CONFIG, 'rendergate.yaml'), 'utf8');
 const DOCUMENT = parseDocument(SHIPPED, { uniqueKeys: false });
 
 /** Every run reads the same files. */
-function once<T>(read: (name: string) => T): (name: string) => T {
-  const known = new Map<string, T>();
-  return (name) => {
-    const found = known.get(name) ?? read(name);
-    known.set(name, found);
-    return found;
-  };
-}
-
-const reader = templateReader(SHIPPED_CONFIG);
-const readTemplate = Object.assign(once(reader), { list: reader.list && once(reader.list) });
+const readTemplate = readingOnce(templateReader(SHIPPED_CONFIG));
 
 /** Loads, or tells mistakes that have a place in the text; anything else that is thrown fails the test. */
 function loadsOrTells(text: string): void {

@@ -1,21 +1,18 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { killGroup } from '../../src/check/run-program.js';
 import { askMaster } from '../../src/dataplane/reload/master-socket.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
-import { PROJECT_ROOT } from '../support/project.js';
+import { startProxyContainer } from '../support/proxy-container.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
 import { send } from './site.js';
 
-const SCRIPT = join(PROJECT_ROOT, 'deploy/chart/files/start-haproxy.sh');
 const WAIT_MS = 30_000;
 const STREAMS_PER_CLIENT = 100;
 
@@ -40,11 +37,7 @@ function startProxy(text: string) {
   const socket = join(scratch.path, 'master.sock');
   writeFileSync(join(scratch.folder('release'), 'haproxy.cfg'), text);
   symlinkSync(join(scratch.path, 'release'), join(output, 'current'));
-  const env = { PATH: `${process.env['PATH']}:/usr/sbin` };
-  const child = spawn('sh', [SCRIPT, output, socket, 'haproxy'], { env, detached: true });
-  closeAtEnd(() => killGroup(child.pid));
-  let log = '';
-  child.stderr.on('data', (data) => (log += data));
+  const { log } = startProxyContainer(output, socket, 2 ** 31, false);
 
   async function ask(command: string, limitMs = WAIT_MS): Promise<string> {
     return String(await askMaster(socket, command, AbortSignal.timeout(limitMs)).catch(() => ''));
@@ -52,11 +45,11 @@ function startProxy(text: string) {
 
   async function worker() {
     let info = '';
-    await until(async () => (info = await ask('@1 show info')).includes('Maxsock'), WAIT_MS, `a worker (${log})`);
+    await until(async () => (info = await ask('@1 show info')).includes('Maxsock'), WAIT_MS, `a worker (${log()})`);
     return { pid: Number(/^Pid: (\d+)/m.exec(info)[1]), maxSockets: Number(/^Maxsock: (\d+)/m.exec(info)[1]) };
   }
 
-  return { ask, worker, log: () => log, hasStarted: () => !existsSync(`${socket}.next`) };
+  return { ask, worker, log, hasStarted: () => !existsSync(`${socket}.next`) };
 }
 
 it.each(['a start', 'a reload'])(
