@@ -58,6 +58,7 @@ export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFau
     first.value === undefined ? undefined : `value:  ${first.value}`,
     first.expected === undefined ? undefined : `expected: ${first.expected}`,
     first.rendered === undefined ? undefined : `line:   ${first.rendered.slice(0, 160)}`,
+    first.at === undefined ? undefined : `at:     ${first.at}`,
     template === undefined ? undefined : `from:   template ${template.name}, ${placeOf(template)}`,
     first.excerpt,
     ...others(reviewed, rest),

@@ -5,13 +5,22 @@ import type { CheckFinding } from '../render/protocol/finding.js';
 import { splitMessages, type CheckerMessage } from './checker-messages.js';
 import { filterMessage, QUOTED, type Showable } from './message-filter.js';
 import { placeMessage, type PlacedMessage } from './message-place.js';
-import { otherCheckerMessage, otherCheckerWarnings } from './other-checker.js';
+import { otherCheckerMessages, otherCheckerWarnings } from './other-checker.js';
 import { type Audience, ownMessage } from './own-message.js';
 
 type Reword = (audience: Audience) => string;
 
+/** One message of a checker that is not HAProxy. */
+interface RawMessage {
+  readonly text: string;
+  readonly reword: Reword;
+}
+
 /** Kept apart from the findings, so that no log, report or other thread can get an unfiltered message. */
-const rewordings = new WeakMap<CheckFinding, Reword>();
+const rawMessages = new WeakMap<CheckFinding, readonly RawMessage[]>();
+
+/** A denial has room for the first message and a few more. */
+const MOST_LATER_MESSAGES = 2;
 
 /** Findings kept of one run: far more than a person reads or a blame needs, and a bound on the work of filtering. */
 const MOST_FINDINGS = 200;
@@ -57,11 +66,14 @@ export function parseOtherRefusal(
   { place, words = [] }: CheckMessages = {},
 ): CheckFinding | undefined {
   const lines = new CheckLines(files);
-  const message = otherCheckerMessage(output, lines, place);
-  if (message === undefined) return undefined;
-  const { finding, reword } = toFinding('alert', message, lines, words);
-  const other = { ...finding, isOfOtherChecker: true } as const;
-  rewordings.set(other, reword);
+  const messages = otherCheckerMessages(output, lines, place).map((message) => ({
+    text: message.text.trim(),
+    ...toFinding('alert', message, lines, words),
+  }));
+  const [first] = messages;
+  if (first === undefined) return undefined;
+  const other = { ...first.finding, isOfOtherChecker: true } as const;
+  rawMessages.set(other, messages);
   return other;
 }
 
@@ -93,9 +105,27 @@ function placeByQuotation(message: PlacedMessage, lines: CheckLines): readonly P
   return places.map((place) => ({ ...message, place }));
 }
 
-/** Makes the text of a finding of `parseOtherRefusal` again, for one reader. */
+/**
+ * Makes the text of a finding of `parseOtherRefusal` again, for one reader. If the check had only that reader's files, the
+ * last messages follow the first, which can be a harmless remark.
+ */
 export function wordedFor(finding: CheckFinding, audience: Audience): string {
-  return rewordings.get(finding)?.(audience) ?? finding.text;
+  const [first, ...later] = rawMessages.get(finding) ?? [];
+  if (first === undefined) return finding.text;
+  const shown = audience.files === undefined ? [] : later.slice(-MOST_LATER_MESSAGES);
+  const texts = [first.reword(audience), ...shown.map(({ reword }) => reword({ ...audience, line: undefined }))];
+  return [...new Set(texts)].filter((text) => text !== '').join('; ');
+}
+
+/** Whether the checker has printed more than the message of this finding of `parseOtherRefusal`. */
+export function hasLaterMessages(finding: CheckFinding): boolean {
+  return (rawMessages.get(finding)?.length ?? 0) > 1;
+}
+
+/** Whether one run of the checker has printed the last message of another run too. */
+export function repeats(finding: CheckFinding, other: CheckFinding | undefined): boolean {
+  const last = other && rawMessages.get(other)?.at(-1);
+  return last !== undefined && rawMessages.get(finding)?.some(({ text }) => text === last.text) === true;
 }
 
 /** One summary is enough where nothing else was said. */

@@ -59,7 +59,7 @@ const LONGEST_WORD = 24;
 export function filterMessage(text: string, showable: Showable): string {
   const lines = showable.lines.map((line) => normalise(line.slice(0, LONGEST_LINE)));
   const judge = new Judge(lines, showable);
-  const marked = text.slice(0, LONGEST_INPUT).replace(PEM_MARK, ` ${WITHHELD} `);
+  const marked = withoutMiddle(text, LONGEST_INPUT).replace(PEM_MARK, ` ${WITHHELD} `);
   let shown = '';
   let from = 0;
   for (const quoted of marked.matchAll(QUOTED)) {
@@ -174,6 +174,14 @@ export function tidy(text: string): string {
     .replace(/[\s:]+$/, '')
     .trim();
   if (!/[A-Za-z]/.test(line)) return '';
-  const characters = Array.from(line);
-  return characters.length <= LONGEST_TEXT ? line : `${characters.slice(0, LONGEST_TEXT - 1).join('')}${WITHHELD}`;
+  return withoutMiddle(line, LONGEST_TEXT);
+}
+
+/** A message that wraps its errors, as those of Go programs do, has its cause at the end. */
+export function withoutMiddle(text: string, length: number): string {
+  const characters = Array.from(text);
+  if (characters.length <= length) return text;
+  const gap = ` ${WITHHELD} `;
+  const end = Math.floor((length - gap.length) / 2);
+  return characters.slice(0, length - gap.length - end).join('') + gap + characters.slice(-end).join('');
 }

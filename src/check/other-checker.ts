@@ -41,14 +41,23 @@ const COMMON_PLACES = [
   String.raw`(?:(?:at|on) )?line ${LINE} (?:of|in) ${FILE}(?<=\.\w+):?`,
 ].map((source) => new RegExp(source, 'g'));
 
+/** Beyond this number, the messages after the first are dropped. */
+const MOST_MESSAGES = 20;
+
 /**
- * The first error as one message, or undefined if there is none. It ends only where the next place is named, because a line
- * that quotes a sensitive file must be judged with the line that names the file.
+ * The messages from the first error on. Each ends only where the next place is named, because a line that quotes a sensitive
+ * file must be judged with the line that names the file.
  * @param ownPlace `check.messages.place`, which replaces the common forms.
  */
-export function otherCheckerMessage(output: Buffer, lines: CheckLines, ownPlace?: string): PlacedMessage | undefined {
-  const text = oneLine(errorLines(printableLines(output)));
-  return text === '' ? undefined : placed(text, lines, ownPlace);
+export function otherCheckerMessages(output: Buffer, lines: CheckLines, ownPlace?: string): PlacedMessage[] {
+  const messages: PlacedMessage[] = [];
+  let rest = oneLine(errorLines(printableLines(output)));
+  while (rest !== '' && messages.length < MOST_MESSAGES) {
+    const { message, end } = placed(rest, lines, ownPlace);
+    messages.push(message);
+    rest = rest.slice(end);
+  }
+  return messages;
 }
 
 /** The lines that say that they are warnings. */
@@ -56,20 +65,25 @@ export function otherCheckerWarnings(output: Buffer, lines: CheckLines, ownPlace
   const printed = printableLines(output).filter((line) => WARNING_HEAD.test(line));
   return printed
     .slice(0, MOST_WARNINGS)
-    .map((line) => placed(oneLine([line.replace(WARNING_HEAD, '')]), lines, ownPlace));
+    .map((line) => placed(oneLine([line.replace(WARNING_HEAD, '')]), lines, ownPlace).message);
 }
 
-function placed(text: string, lines: CheckLines, ownPlace: string | undefined): PlacedMessage {
+/** The first message of a text, and the index at which it ends. */
+function placed(
+  text: string,
+  lines: CheckLines,
+  ownPlace: string | undefined,
+): { message: PlacedMessage; end: number } {
   const [found, ...later] = ownPlace === undefined ? commonPlaces(text) : placesIn(text, [new RegExp(ownPlace, 'g')]);
   const place = found && believedPlace(found, lines);
   if (found === undefined || place === undefined) {
     // Nothing says which file the message quotes.
     const foreign = lines.hasSensitive() || (found !== undefined && namesOtherFile(found, lines));
-    return { place: undefined, loadedAt: undefined, text, foreign };
+    return { message: { place: undefined, loadedAt: undefined, text, foreign }, end: text.length };
   }
   const next = later.find((match) => fileOf(match, lines) !== undefined);
   const rest = text.slice(0, found.index) + text.slice(found.index + found[0].length, next?.index);
-  return { place, loadedAt: undefined, text: rest, foreign: false };
+  return { message: { place, loadedAt: undefined, text: rest, foreign: false }, end: next?.index ?? text.length };
 }
 
 function commonPlaces(text: string): RegExpExecArray[] {

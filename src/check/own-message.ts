@@ -1,6 +1,6 @@
 /** Words the message of a check that had only one tenant's text (docs/guides/other-checker.md#what-a-denial-shows). */
 import type { CheckFile } from './checker.js';
-import { filterMessage, PEM_MARK, QUOTED, type Showable, tidy, WITHHELD } from './message-filter.js';
+import { filterMessage, PEM_MARK, QUOTED, type Showable, tidy, WITHHELD, withoutMiddle } from './message-filter.js';
 import { isCheckerWord } from './vocabulary.js';
 
 /** What the reader of a message may see. */
@@ -38,8 +38,7 @@ export function ownMessage(text: string, showable: Showable, { words, line, file
     // The rest of the files comes from Secrets, URLs, other objects and the operator.
     return !files.some((file) => file.text.includes(word));
   };
-  const masked = text
-    .slice(0, LONGEST_INPUT)
+  const masked = withoutMiddle(text, LONGEST_INPUT)
     .replace(PEM_MARK, ` ${WITHHELD} `)
     .replace(WORD, (word) => showable.fileNamed(word) ?? (mayShow(word) ? word : WITHHELD));
   if (!mayHaveReadFile) return tidy(masked);

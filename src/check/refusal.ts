@@ -4,7 +4,7 @@ import { refKey, refLabel } from '../render/protocol/keys.js';
 import { type ObjectRef, refOf } from '../render/protocol/objects.js';
 import type { TracedFault } from '../render/protocol/traced-fault.js';
 import type { CheckOutcome } from './checker.js';
-import { wordedFor } from './findings.js';
+import { hasLaterMessages, repeats, wordedFor } from './findings.js';
 import { filterMessage, WITHHELD } from './message-filter.js';
 
 /** Runs the checker in the caller's lane. */
@@ -40,7 +40,8 @@ export class Refusal {
   /** Faults that the object has caused, as its owner may see them. */
   async explain(object: ObjectRef, faults: readonly TracedFault[] = this.faults): Promise<readonly TracedFault[]> {
     const [first] = faults;
-    if (first !== undefined && this.#otherFinding !== undefined) return this.#explainOther(object, first);
+    const finding = this.#otherFinding;
+    if (first !== undefined && finding !== undefined) return this.#explainOther(object, first, finding);
     // HAProxy quotes only the line that it names, so its message needs no second check.
     if (!faults.some((fault) => isForeign(fault, object))) return faults;
     const words = await this.#wordsOf(object);
@@ -55,16 +56,17 @@ export class Refusal {
     return this.reported.findings.find(({ isOfOtherChecker }) => isOfOtherChecker === true);
   }
 
-  async #explainOther(object: ObjectRef, fault: TracedFault): Promise<readonly TracedFault[]> {
-    const isComplete = fault.text !== '' && !fault.text.includes(WITHHELD);
+  async #explainOther(object: ObjectRef, fault: TracedFault, finding: CheckFinding): Promise<readonly TracedFault[]> {
+    const isComplete = fault.text !== '' && !fault.text.includes(WITHHELD) && !hasLaterMessages(finding);
     if (isOf(fault, object) && isComplete) return [fault];
     const words = await this.#wordsOf(object);
-    if (isForeign(fault, object) && fault.blame === 'proven') return [concealed(fault, words)];
 
     return this.#alone(object, true, async (alone) => {
       if (alone === 'passed' && !isOf(fault, object)) return [await this.#asEffectOnOthers(object, fault, words)];
       if (!(alone instanceof Refusal)) return [await this.#reworded(object, words, false)];
-      if (alone.#has(fault.id)) return [await alone.#reworded(object, words, true)];
+      // The first message among all objects can be a harmless remark, which the same error follows.
+      if (alone.#has(fault.id) || repeats(finding, alone.#otherFinding))
+        return [await alone.#reworded(object, words, true)];
 
       // Alone, a line of the object can also fail because it refers to another namespace's text.
       const namesOwnLine = [fault, ...alone.faults].some((one) => isOf(one, object));
@@ -81,7 +83,7 @@ export class Refusal {
     if (fault === undefined || finding === undefined) return this.#traceTo(object, fault?.text ?? '');
     if (isForeign(fault, object)) return this.#traceTo(object, concealed(fault, words).text);
 
-    const isCause = isOf(fault, object) || fault.blame === 'proven';
+    const isCause = isOf(fault, object);
     const files = isAlone ? await this.host.request('checkFiles', { render, scope }) : undefined;
     const text = wordedFor(finding, { words, files, line: isCause ? fault.rendered : undefined });
     if (!isCause) return this.#traceTo(object, text);
@@ -137,7 +139,7 @@ export function isForeign({ object }: TracedFault, reader: ObjectRef): boolean {
 
 /** A checker's fault without its line, for a reader whose own object has these words. */
 export function concealed(fault: TracedFault, words: string): TracedFault {
-  return { ...fault, rendered: undefined, text: withWordsOf(words, fault.text) };
+  return { ...fault, rendered: undefined, at: undefined, text: withWordsOf(words, fault.text) };
 }
 
 function withWordsOf(words: string, text: string): string {

@@ -404,12 +404,12 @@ describe('the text of a finding', () => {
     expect(text).not.toMatch(/[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202e\ufffd]/);
   });
 
-  it('is at most 300 characters, cut between characters', () => {
-    const message = `parsing [haproxy.cfg:7] : unknown keyword ${'😀 '.repeat(1_000)}`;
+  it('is at most 300 characters, and loses its middle between characters', () => {
+    const message = `parsing [haproxy.cfg:7] : unknown keyword ${'😀 '.repeat(1_000)} in section`;
     const { text } = only(printed(ALERT + message), files);
     expect(Array.from(text)).toHaveLength(300);
     expect(text.isWellFormed()).toBe(true);
-    expect(text.endsWith('…')).toBe(true);
+    expect(text).toMatch(/^unknown keyword .* … .* in section$/u);
   });
 
   it('is empty when nothing may be shown', () => {

@@ -117,7 +117,7 @@ function describeFaults({ config, valid, faults }) {
     expect(sites.reported()).toEqual(['sites blog/web']);
   });
 
-  it('needs one check for one bad value, in a review and in a cycle', async () => {
+  it('needs one check for one bad value, and in a cycle a second one unless the checker is HAProxy', async () => {
     const sites = await openSites(
       config,
       TEAMS.map((team) => siteOf(team, valid(team))),
@@ -127,7 +127,13 @@ function describeFaults({ config, valid, faults }) {
     await sites.review(withValue('frobnicate'));
     await sites.world.store(withValue('twiddle'));
     // The last one is that of the output without the change.
-    expect(sites.checks).toEqual(['admission configured', 'reconcile configured', 'reconcile configured']);
+    const confirmation = config.check.command[0] === 'nginx' ? ['reconcile alone'] : [];
+    expect(sites.checks).toEqual([
+      'admission configured',
+      'reconcile configured',
+      ...confirmation,
+      'reconcile configured',
+    ]);
     expect(sites.reasons()).toMatch(/^spec\.lines\[\d\]: .*twiddle/);
   });
 }

@@ -53,7 +53,8 @@ export function traceFinding(context: RenderContext, render: TraceableRender, fi
     const instance = fileOwner(render.outputs, file);
     if (instance === undefined) continue;
     const evidence = fileEvidence(render.outputs, file, finding);
-    return [{ ...ofFile(context, render, finding, instance, file), instance, evidence }];
+    const at = finding.isOfOtherChecker === true ? placeInFile(finding, file) : undefined;
+    return [{ ...ofFile(context, render, finding, instance, file), instance, evidence, ...(at && { at }) }];
   }
   if (tree === undefined || owner === undefined) return [unplaced(finding)];
   if (owner.kind === 'template') return [ofTemplate(context, render, finding, tree, owner.line)];
@@ -61,8 +62,15 @@ export function traceFinding(context: RenderContext, render: TraceableRender, fi
     const traced = unlessSuspended(() => ofInstance(context, render, finding, { ...owner, owner: instance }));
     // The object is known even without a trace.
     const object = blamedRef(context.plan, render, parseInstanceKey(instance));
-    return { ...(traced ?? { ...unplaced(finding), object }), instance };
+    // The line's number in the whole file depends on the text of other objects.
+    const at = finding.isOfOtherChecker === true && `${tree.spec.name}, line ${owner.line + 1} of this object's text`;
+    return { ...(traced ?? { ...unplaced(finding), object }), instance, ...(at && { at }) };
   });
+}
+
+/** For a file that one object has written. */
+function placeInFile({ file: named, line }: CheckFinding, file: string): string {
+  return named === file && line !== undefined ? `${file}, line ${line}` : file;
 }
 
 /** Whether the line's own object spells the file's name. Such a value must not move the blame to the file's owner. */

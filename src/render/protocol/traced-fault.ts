@@ -9,7 +9,7 @@ export interface BlamedRef extends ObjectRef {
 /**
  * What a refused line shows about the object that wrote it.
  * - `proven`: no other object's text can be the cause.
- * - `suspected`: the line is new, but so is other text that the checker read before it.
+ * - `suspected`: the line is new, but so is other text that the checker read before it, or the checker is not HAProxy.
  * - `unchanged`: the line has passed before, so the cause is probably another object's change.
  */
 export type Blame = 'proven' | 'suspected' | 'unchanged';
@@ -32,5 +32,7 @@ export interface TracedFault extends FaultDetails {
   readonly excerpt: string | undefined;
   /** The line of the output at fault; undefined for a sensitive one. */
   readonly rendered: string | undefined;
+  /** Where a checker other than HAProxy has found it, such as "rules/a.yml, line 5". */
+  readonly at?: string | undefined;
   readonly text: string;
 }

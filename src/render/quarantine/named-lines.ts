@@ -28,12 +28,14 @@ export function blameOf(outputs: Outputs, finding: CheckFinding, changes: readon
   if (own === undefined) return 'unchanged';
 
   const isOfOther = ({ writer }: TextChange): boolean => refKey(writer) !== refKey(own.writer);
-  if (!changes.some(isOfOther)) return 'proven';
+  // Another checker can name a line in a harmless remark, and in the same form as an error.
+  const proven = finding.isOfOtherChecker === true ? 'suspected' : 'proven';
+  if (!changes.some(isOfOther)) return proven;
   if (!isAdded(line, own)) return 'unchanged';
   // An open block or a taken name is reported after its cause. The order in which several files are read is unknown.
   const position = changes.indexOf(own);
   const readEarlier = changes.filter(({ output }, at) => at < position || output !== own.output);
-  return readEarlier.some(isOfOther) ? 'suspected' : 'proven';
+  return readEarlier.some(isOfOther) ? 'suspected' : proven;
 }
 
 /** Whether the finding is about a line that these changes add. */
