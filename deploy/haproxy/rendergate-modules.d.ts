@@ -82,7 +82,13 @@ declare module 'rendergate' {
   /** Declares what the source object serves (effect declareTraffic). See docs/reference/traffic.md. */
   interface Traffic {
     listener(record: TrafficListener): void;
-    certificate(record: { entryPoint: string; host: string; secret: string; rank?: string | undefined }): void;
+    certificate(record: {
+      entryPoint: string;
+      host: string;
+      secret: string;
+      rank?: string | undefined;
+      names?: string[] | undefined;
+    }): void;
     route(record: TrafficRoute): void;
     backend(record: TrafficBackend): void;
     canary(record: RoutePlace & { service: string; when: string; backend?: string | undefined }): void;
@@ -91,7 +97,9 @@ declare module 'rendergate' {
       entryPoint: string;
       host: string;
       path?: string | undefined;
+      table?: string | undefined;
       to: Record<'http' | 'https', string>;
+      isOffloaded?: boolean | undefined;
     }): void;
     reservation(record: { host: string; namespaces?: string[] | undefined }): void;
   }

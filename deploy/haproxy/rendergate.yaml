@@ -878,8 +878,9 @@ spec:
       group: gateway-hosts-map
       kind: map
       templateFile: shared-gateway/hosts-map.eta
-      consumes: [routing, routes, gateways]
+      consumes: [routing, routes, gateways, shared-hosts]
       optionalConsumes: [listener-sets]
+      effects: [recordEvent]
     gateway-wildcards-map:
       sources: [httproutes, grpcroutes]
       requires: [gatewayclasses, gateways]

@@ -44,9 +44,11 @@ function routeFor(name: string, host: string | undefined, path = '/', annotation
   return httpRoute('shop', name, own, { annotations: Object.fromEntries(prefixed) });
 }
 
-function solverRoute(host: string, token: string): object {
-  const matches = [{ path: { type: 'Exact', value: `${CHALLENGE}/${token}` } }];
-  return routeFor(token, host, '/', {}, { rules: [{ matches, backendRefs: [backendRef('solver')] }] });
+const on = (sectionName: string) => ({ parentRefs: [{ namespace: 'infra', name: 'edge', sectionName }] });
+
+function solverRoute(host: string, token: string, spec = {}, conditions = {}): object {
+  const matches = [{ path: { type: 'Exact', value: `${CHALLENGE}/${token}` }, ...conditions }];
+  return routeFor(token, host, '/', {}, { ...spec, rules: [{ matches, backendRefs: [backendRef('solver')] }] });
 }
 
 const solverIngress = (host: string, token: string): object =>
@@ -63,6 +65,11 @@ describe('the ports of the Ingresses', () => {
     ...[ingressFor('wild', '*.wild.test'), routeFor('wild', '*.wild.test'), routeFor('exact', 'exact.wild.test')],
     ...[ingressFor('any', undefined, '/known'), routeFor('any', undefined, '/'), routeFor('below', '*.below.test')],
     ...[solverRoute('both.example.com', 'of-route'), solverIngress('moved.example.com', 'of-ingress')],
+    ingressFor('aliased', 'aliased.test', '/app', { ...PREFER, 'server-alias': 'alias.below.test' }),
+    routeFor('aliased', 'aliased.test'),
+    ...[ingressFor('locked', 'locked.example.com'), routeFor('waiting', 'locked.example.com')],
+    solverRoute('locked.example.com', 'plain', on('http')),
+    solverRoute('locked.example.com', 'posted', {}, { method: 'POST' }),
     ingressFor('canary', 'half.test', '/api', { canary: 'true', 'canary-weight': '0' }),
   ];
   let site: LiveSite;
@@ -88,10 +95,20 @@ describe('the ports of the Ingresses', () => {
     ['both.example.com', `${CHALLENGE}/of-route`, 'solver'],
     ['both.example.com', `${CHALLENGE}/other`, 'no route'],
     ['moved.example.com', `${CHALLENGE}/of-ingress`, 'solver'],
+    ['aliased.test', '/app', 'route'],
+    ['alias.below.test', '/app', 'ingress'],
+    ['alias.below.test', '/other', 'no route'],
+    ['locked.example.com', `${CHALLENGE}/posted`, 'ingress'],
   ])('send %s%s to: %s', async (host, path, expected) => {
     expect((await send({ host, path }, site.ports.http)).text.trim()).toBe(expected);
     if (!host.endsWith('.example.com')) return;
     expect((await send({ host, path, ca: wildcard.cert }, site.ports.https)).text.trim()).toBe(expected);
+  });
+
+  it('keep a challenge from a waiting route on the port that has no solver', async () => {
+    const request = { host: 'locked.example.com', path: `${CHALLENGE}/plain` };
+    expect((await send(request, site.ports.http)).text).toBe('solver');
+    expect((await send({ ...request, ca: wildcard.cert }, site.ports.https)).text).toBe('ingress');
   });
 
   it('serve the routes of an upload and beside a canary too', async () => {
@@ -102,6 +119,52 @@ describe('the ports of the Ingresses', () => {
 
   it('refuse a host that could name another listener', async () => {
     expect((await send({ host: 'a@infra_edge_443' }, site.ports.http)).status).toBe(400);
+  });
+});
+
+describe.each([
+  ['an HTTPS listener', LISTENERS[1]],
+  ['an HTTP listener on port 443', { name: 'https', port: 443, protocol: 'HTTP', ...ALL }],
+])('behind a trusted proxy that ends TLS, with %s', (_name, secure) => {
+  const toHttps = { rules: [{ filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }] }] };
+  const objects = [
+    ...base.filter((one) => one !== base[2]),
+    sharedGateway([LISTENERS[0], secure]),
+    routeFor('to-https', undefined, '/', {}, { ...on('http'), ...toHttps }),
+    routeFor('secure', 'secure.example.com', '/', {}, on('https')),
+    routeFor('below', '*.below.example.com', '/', {}, on('https')),
+    routeFor('plain', 'plain.below.example.com', '/', {}, on('http')),
+    solverRoute('secure.example.com', 'token', on('http')),
+  ];
+  const settings = { ...SETTINGS, trustedProxies: ['127.0.0.1/32'] };
+  const headers = { 'x-forwarded-proto': 'https' };
+  let site: LiveSite;
+
+  beforeAll(async () => {
+    site = await LiveSite.create();
+    await site.start(await site.render(objects, settings));
+  });
+
+  it.each([
+    ['secure.example.com', '/', 'route'],
+    ['one.below.example.com', '/', 'route'],
+    ['plain.below.example.com', '/', 'route'],
+    ['secure.example.com', `${CHALLENGE}/token`, 'solver'],
+  ])('a request for %s%s that was HTTPS reaches: %s', async (host, path, expected) => {
+    expect((await send({ host, path, headers }, site.ports.http)).text).toBe(expected);
+  });
+
+  it('plain HTTP is redirected, also if another client sends the header', async () => {
+    const host = 'secure.example.com';
+    expect((await send({ host }, site.ports.http)).status).toBe(302);
+    expect((await send({ host, headers, from: '127.0.0.9' }, site.ports.http)).status).toBe(302);
+  });
+
+  it('a route on port 80 is told when its forwarded requests go to port 443', async () => {
+    const cluster = await openCluster(objects, settings);
+    const { warnings } = await cluster.review(routeFor('other', 'plain.below.example.com', '/api', {}, on('https')));
+    await cluster.close();
+    expect(warnings.join()).toContain('shop/plain: gets no requests for plain.below.example.com whose TLS has ended');
   });
 });
 
@@ -226,7 +289,6 @@ describe('a review', () => {
   it('warns if only one path or one scheme lacks it', async () => {
     const routes = [routeFor('web', host, '/', OFFICE), routeFor('open', host, '/admin')];
     expect(await warningsOf([locked, ...routes], locked, 'DELETE')).toContain(`${host}/admin will`);
-    const on = (sectionName: string) => ({ parentRefs: [{ namespace: 'infra', name: 'edge', sectionName }] });
     const schemes = [routeFor('web', host, '/', OFFICE, on('https')), routeFor('plain', host, '/', {}, on('http'))];
     expect(await warningsOf([locked, ...schemes], locked, 'DELETE')).toContain('HTTPRoute shop/plain, without');
   });
@@ -235,6 +297,21 @@ describe('a review', () => {
     const warnings = await warningsOf([routeFor('web', host, '/', OFFICE)], ingressFor('web', host));
     expect(warnings).toContain(`HTTPRoute shop/web loses ${host}/ to Ingress shop/web`);
     expect(warnings).toContain('will go to Ingress shop/web, without the allow');
+  });
+
+  it('warns of the HTTPS that a route on port 80 does not replace, also if the Ingress is deleted', async () => {
+    const lost = `Ingress shop/web: ${host}/ will no longer be served over TLS`;
+    const open = ingressFor('web', host);
+    const objects = [open, routeFor('web', host, '/', {}, on('http'))];
+    expect(await warningsOf(objects, ingressFor('web', host, '/', PREFER))).toContain(lost);
+    expect(await warningsOf(objects, open, 'DELETE')).toContain(lost);
+  });
+
+  it('warns of lost HTTPS without a certificate only if a load balancer can end TLS', async () => {
+    const objects = [ingressFor('web', 'shop.test'), routeFor('web', 'shop.test', '/', {}, on('http'))];
+    const moved = ingressFor('web', 'shop.test', '/', PREFER);
+    expect(await warningsOf(objects, moved)).not.toContain('TLS');
+    expect(await warningsOf(objects, moved, undefined, { proxyProtocol: { enabled: true } })).toContain('over TLS');
   });
 
   it('says nothing of a new host that leaves a route for any host', async () => {

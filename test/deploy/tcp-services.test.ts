@@ -13,7 +13,10 @@ it('warns when a change closes the port of a TCP service', async () => {
   });
   expect(await cluster.review({ ...postgres, spec: { ports: [{ name: 'sql', port: 81 }] } })).toMatchObject({
     allowed: true,
-    warnings: [expect.stringContaining('has no TCP port 80')],
+    warnings: [
+      `Service db/postgres loses ${tcpEntryPoint(5432)}: the connections will be closed`,
+      expect.stringContaining('has no TCP port 80'),
+    ],
   });
   expect(await cluster.review(other, 'DELETE')).toMatchObject({ allowed: true, warnings: [] });
 });

@@ -120,6 +120,41 @@ describe('a review warns about', () => {
     ]);
   });
 
+  it.each([
+    [
+      'a deleted Service',
+      service('shop', 'web')[0],
+      'DELETE',
+      'Ingress shop/admin loses shop.test/admin: the requests will get a 503',
+    ],
+    [
+      'a deleted class',
+      ingressClass,
+      'DELETE',
+      'Ingress shop/admin loses shop.test/admin: no route will take the requests',
+    ],
+    [
+      'a deleted Gateway',
+      edge(),
+      'DELETE',
+      'HTTPRoute shop/api loses api.test/cart and 1 more route: no route will take the requests',
+    ],
+    [
+      'a missing Service in the object itself',
+      route([prefixRule('/cart', 'missing'), pay, broken]),
+      undefined,
+      'HTTPRoute shop/api loses api.test/cart: the requests will get a 500',
+    ],
+    [
+      'a host that leaves a wildcard of its own namespace',
+      ingress('shop', 'a', paths('a.wild.test', '/x')),
+      undefined,
+      'Ingress shop/wildcard loses a.wild.test/: Ingress shop/a takes the host, and answers 404',
+    ],
+  ])('the requests that stop working after %s', async (_name, object, operation, expected) => {
+    expect(await warningsOf(object, operation)).toContain(expected);
+  });
+
   it('a listener that takes a host', async () => {
     const closed = {
       ...HTTP_LISTENER,
@@ -128,7 +163,7 @@ describe('a review warns about', () => {
       allowedRoutes: { kinds: [{ kind: 'Other' }] },
     };
     expect(await warningsOf(edge([HTTP_LISTENER, HTTPS, closed]))).toEqual([
-      'HTTPRoute shop/api loses api.test/cart and 2 more routes: spec.listeners[2] of Gateway shop/edge takes the host, and answers 404',
+      'HTTPRoute shop/api loses api.test/cart and 1 more route: spec.listeners[2] of Gateway shop/edge takes the host, and answers 404',
     ]);
   });
 
@@ -142,7 +177,7 @@ describe('a review warns about', () => {
   it('a route that is left with only an HTTP listener', async () => {
     expect(
       await warningsOf(route([cart, pay, broken], { parentRefs: [{ name: 'edge', sectionName: 'http' }] })),
-    ).toEqual(['HTTPRoute shop/api: api.test/cart and 2 more routes will no longer be served over TLS']);
+    ).toEqual(['HTTPRoute shop/api: api.test/cart and 1 more route will no longer be served over TLS']);
   });
 
   it('an access rule that is removed, without its values', async () => {
@@ -163,7 +198,7 @@ describe('a review warns about', () => {
 describe('an ordinary change', () => {
   it.each([
     ['a new host', ingress('other', 'new', paths('new.test', '/'))],
-    ['a host below a wildcard of its namespace', ingress('shop', 'a', paths('a.wild.test', '/x'))],
+    ['a host below a wildcard of its namespace', ingress('shop', 'a', paths('a.wild.test', '/'))],
     ['a new path', ingress('shop', 'web', { ...paths('shop.test', '/', '/more'), ...TLS })],
     ['another Service', ingress('shop', 'office', { rules: [rule('office.test', ['Prefix', '/', 'next'])] }, OFFICE)],
     [
@@ -180,25 +215,32 @@ describe('an ordinary change', () => {
     expect(await warningsOf(object)).toEqual([]);
   });
 
-  it('gets no warning for a new host beside a default backend', async () => {
+  it('gets a warning for a new host beside a default backend only if some of its paths stop working', async () => {
     const fallback = ingress('shop', 'fallback', { defaultBackend: to('web') }, OFFICE);
     await cluster.store(fallback);
-    expect(await warningsOf(ingress('other', 'new', paths('new.test', '/x')))).toEqual([]);
+    const whole = await warningsOf(ingress('other', 'new', paths('new.test', '/')));
+    const partial = await warningsOf(ingress('other', 'new', paths('new.test', '/x')));
     await cluster.store(deleted(fallback));
+    expect(whole).toEqual([]);
+    expect(partial).toEqual([
+      'Ingress shop/fallback loses new.test/: Ingress other/new takes the host, and answers 404',
+    ]);
   });
 });
 
 describe('a renamed listener', () => {
   const renamed = { ...HTTP_LISTENER, name: 'public' };
   const lossesOf = async (listeners: object[]): Promise<string[]> =>
-    (await cluster.review(edge(listeners))).warnings.filter((warning) => warning.includes(' loses '));
+    (await cluster.review(edge(listeners))).warnings.filter((warning) => / loses | no longer /.test(warning));
 
   it('gets no warning of the routes that stay attached', async () => {
     expect(await lossesOf([renamed, HTTPS])).toEqual([]);
   });
 
   it('does not hide what they lose with another listener', async () => {
-    expect(await lossesOf([renamed])).toEqual([expect.stringContaining('shop/api loses route api.test/cart')]);
+    expect(await lossesOf([renamed])).toEqual([
+      'HTTPRoute shop/api: api.test/cart and 1 more route will no longer be served over TLS',
+    ]);
   });
 
   it('has no impact', async () => {

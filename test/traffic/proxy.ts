@@ -35,25 +35,32 @@ export const PROXY_SETTINGS = {
 
 const CLOSED_LOGIN = '# Basic authentication has no usable Secret.';
 
-/** Starts HAProxy on loopback with these files, and sends the requests. */
-export async function observe(
-  files: readonly { readonly name: string; readonly text: string }[],
-  requests: readonly TestRequest[],
-): Promise<Observation[]> {
+type Files = readonly { readonly name: string; readonly text: string }[];
+
+/** The local port of a Gateway's port, or without `gateway` of a port of the Ingresses. Undefined if it is closed. */
+export type PortOf = (port: number, gateway?: readonly [namespace: string, name: string]) => number | undefined;
+
+/** Runs HAProxy on loopback with these files. */
+export async function withProxy<T>(files: Files, use: (portOf: PortOf) => Promise<T>): Promise<T> {
   const ports = new Map<string, number>();
   const texts = new Map(files.map(({ name, text }) => [name, text]));
   const haproxy = await serveFiles(texts.set('haproxy.cfg', await instrumented(texts.get('haproxy.cfg') ?? '', ports)));
   try {
-    const observations: Observation[] = [];
-    for (const request of requests) {
-      const { gateway, port, isShared } = request;
-      const local = ports.get(gateway === undefined || isShared ? String(port) : HELPERS.identifier(...gateway, port));
-      observations.push(local === undefined ? {} : await send(request, local));
-    }
-    return observations;
+    return await use((port, gateway) => ports.get(gateway ? HELPERS.identifier(...gateway, port) : String(port)));
   } finally {
     await haproxy.stop();
   }
+}
+
+export function observe(files: Files, requests: readonly TestRequest[]): Promise<Observation[]> {
+  return withProxy(files, async (portOf) => {
+    const observations: Observation[] = [];
+    for (const request of requests) {
+      const local = portOf(request.port, request.isShared ? undefined : request.gateway);
+      observations.push(local === undefined ? {} : await send(request, local));
+    }
+    return observations;
+  });
 }
 
 /** Moves each socket to a free port, stored under its name or former port, and tells in each response how far its request got. */

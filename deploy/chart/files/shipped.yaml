@@ -1198,8 +1198,11 @@ spec:
         - routing
         - routes
         - gateways
+        - shared-hosts
       optionalConsumes:
         - listener-sets
+      effects:
+        - recordEvent
     gateway-wildcards-map:
       sources:
         - httproutes

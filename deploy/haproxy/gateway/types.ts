@@ -64,9 +64,10 @@ export type ListenerSpec = Omit<Listener, 'programmed'> & {
 };
 
 /** `secret` is "namespace/name". */
-export type CrtListEntry = { secret: string; host: string; isEcdsa: boolean };
+/** `names` is set if the certificate does not cover the host. */
+export type CrtListEntry = { secret: string; host: string; isEcdsa: boolean; names?: string[] };
 /** `fallback` is the Secret for names without an entry. */
-export type Certificates = { entries: CrtListEntry[]; fallback?: string };
+export type Certificates = { entries: CrtListEntry[]; fallback?: string; fallbackNames?: string[] };
 export type ClientValidation = { caFile: string; isOptional: boolean };
 export type SocketTls = { strictSni: boolean; validation?: ClientValidation };
 

@@ -45,7 +45,7 @@ export interface Snippets extends FeatureSnippets {
   'gateway-listener': undefined;
   'gateway-routes': { afterListener?: LogFormat; beforeBackends?: LogFormat };
   'shared-gateway-host': { mayHaveBackend: boolean };
-  'shared-gateway-choice': { answersProbes: boolean };
+  'shared-gateway-choice': { answersProbes: boolean; isHttps: LogFormat };
   'shared-gateway-routes': { isHttps: LogFormat; ingressBackends: LogFormat };
   'stream-frontend': undefined;
   'gateway-sessions': undefined;

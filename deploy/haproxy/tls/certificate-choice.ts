@@ -6,6 +6,9 @@ import { wildcardOf } from '../common/hostnames.js';
 /** A certificate that was just issued must count as valid if the issuer's clock is ahead. */
 export const CLOCK_SKEW_MS = 60_000;
 
+/** The names count toward the size limit of the object that uses the certificate. */
+const MAX_DECLARED_NAMES = 100;
+
 export interface Candidate {
   /** "namespace/name" */
   secret: string;
@@ -42,6 +45,18 @@ export function fitOf(candidate: Candidate, host: string): Fit {
 /** A command has put it in place of a certificate that it does not have. src/config/shipped-contract.ts has the name too. */
 export function isStandIn({ names }: Candidate): boolean {
   return names.has('assumed.invalid');
+}
+
+/** Nothing replaces such a certificate. An unreadable one must reach the checker, or a damaged renewal would be admitted. */
+export function isUnknown(candidate: Candidate): boolean {
+  return candidate.keyType === undefined || isStandIn(candidate);
+}
+
+/** For `traffic.certificate`: if a certificate does not cover all of `host`, the names below that wildcard which it has. */
+export function otherNames(candidate: Candidate | undefined, host: string): { names?: string[] } {
+  if (!candidate || isUnknown(candidate) || covers(candidate, host)) return {};
+  const names = host.startsWith('*') ? [...candidate.names].filter((name) => name.endsWith(host.slice(1))) : [];
+  return names.length <= MAX_DECLARED_NAMES ? { names } : {};
 }
 
 /** Chooses among the certificates of one object, at most one of each key type. If none covers the host, the first is served. */

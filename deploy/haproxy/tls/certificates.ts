@@ -2,7 +2,7 @@ import { type CertificateInfo, identifier, isoTime, sha256 } from 'rendergate';
 import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
-import { CLOCK_SKEW_MS } from './certificate-choice.js';
+import { candidateOf, CLOCK_SKEW_MS, otherNames } from './certificate-choice.js';
 import {
   bundleFault,
   chainDefect,
@@ -31,9 +31,11 @@ export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>
     const deny = { ...defect, ownChangesOnly: true };
     instance.event('Warning', 'CertificateChainDefect', `${secret}: ${defect.reason}; ${defect.fix}`, { deny });
   }
+  const leaf = leafOf(item.data);
   if (isDefault) {
     shared.publish('default', secret, file);
-    instance.traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: '*', secret });
+    const names = otherNames(candidateOf(undefined, secret, leaf), '*');
+    instance.traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: '*', secret, ...names });
   }
   if (hasUnorderedIntermediates(item.data)) {
     warn(instance, 'CertificateChainOrder', 'the chain is in the wrong order; follow each certificate with its issuer');
@@ -42,7 +44,6 @@ export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>
     const message = 'data["tls.crt"] lacks the issuer of its certificate, so clients may reject it; append the issuer';
     warn(instance, 'CertificateIssuerMissing', message, SAME_IN_NGINX);
   }
-  const leaf = leafOf(item.data);
   if (leaf) warnOutsideValidity(instance, 'the certificate', leaf, { metric: true });
 }
 

@@ -66,6 +66,9 @@ Listeners and addresses:
   HostServedByIngress:
     meaning: An Ingress has the same host, so the route gets none of its requests on the shared Gateway.
     fix: 'To move the host, give each of its Ingresses the annotation `rendergate.dev/prefer-routes: "true"`, or delete them.'
+  HostServedOnHttps:
+    meaning: On the shared Gateway, the route is only on port 80, and another route has its host on port 443. So that port gets the requests whose TLS has ended at a trusted proxy.
+    fix: Attach the route to the listener on port 443 too.
   NoSharedGateway:
     meaning: The Ingress has the annotation `prefer-routes`, but no Gateway is served on the ports of the Ingresses.
     fix: Ask the operator to set `sharedGateway`, or remove the annotation.

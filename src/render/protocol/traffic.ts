@@ -112,7 +112,7 @@ export const IMPACT_TYPES = [
   'backend',
   /** Another object serves them. */
   'owner',
-  /** They worked or had no route, and fail now. */
+  /** They worked or had no route, and fail now. So do those that lose their route, while an object still asks for them. */
   'failing',
   'repaired',
   'tls-removed',
@@ -248,7 +248,9 @@ export interface TrafficApi {
   /** Null if there is no accepted root, or if the configuration declares no traffic. */
   servedTraffic: [null, ServedTraffic | null];
   /** What objects lose if this configuration replaces another. Null like `servedTraffic`. */
-  routeLosses: [ServedTraffic, RouteLosses | null];
+  routeLosses: [{ readonly served: ServedTraffic; readonly edited?: readonly ObjectRef[] }, RouteLosses | null];
+  /** The `refKey` of each object that has a route, a listener or text in the accepted root. */
+  servedObjects: [null, readonly string[]];
   /** Remembers what the accepted root serves, or what another configuration does, for `impactSinceMark`. */
   markTraffic: [ServedTraffic | null, null];
   /** Compares the accepted root with the mark, or with an empty cluster if there is none. */

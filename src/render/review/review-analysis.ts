@@ -1,5 +1,8 @@
+import { nodeByKey } from '../../graph/generation.js';
 import type { Pausable } from '../../util/pausable.js';
+import { refKey } from '../protocol/keys.js';
 import type { BacklogRelation } from '../protocol/messages.js';
+import type { ObjectRef } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
 import { RenderFailure } from '../stages/template-fault.js';
 import { compareServedTraffic } from '../traffic/compare.js';
@@ -12,6 +15,7 @@ import { readsLedger } from './ledger-dependence.js';
 import type { Analysis, OpenReview } from './open-review.js';
 import { denialsOf } from './review-denials.js';
 import { warningsOf } from './review-warnings.js';
+import { becomesUnready, RenderedBackends } from './unready-backends.js';
 
 /** What a review works out after its templates. It grows with the change, as they do. Throws RenderFailure for a denial. */
 export function* analyze(review: OpenReview, session: RenderSession): Pausable<Analysis> {
@@ -24,7 +28,8 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   const needsTraffic = needsWarnings || declaredFaults(session.traffic, body.change).length > 0;
   const { config } = session.context.plan;
   const before = review.parent.traffic;
-  const diff = diffOf(before, needsTraffic ? session.traffic : before);
+  const isUnchanged = (object: ObjectRef): boolean => refKey(object) !== refKey(body.change);
+  const diff = diffOf(before, needsTraffic ? session.traffic : before, isUnchanged);
   const isSuspect = outageSuspects(body.change, session.base.traffic, session.traffic);
   const traffic = yield* compareServedTraffic(config, diff, isSuspect);
 
@@ -34,11 +39,14 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   if (!needsWarnings) return { warnings: [], readsLedger: review.includesLedger, relation };
 
   const shadowed = yield* shadowWarnings(config, diff);
+  const older = new RenderedBackends(before, (key) => nodeByKey(review.parent.generation, key)?.value);
+  const newer = new RenderedBackends(session.traffic, (key) => session.graph.valueOf(key));
+  const { messages, losers } = trafficWarnings(config, traffic.found, (change) => becomesUnready(change, older, newer));
   const warnings = [
     ...(traffic.isComplete && shadowed.isComplete ? [] : [INCOMPLETE_WARNING]),
-    ...trafficWarnings(config, traffic.found),
+    ...messages,
     ...shadowed.found,
-    ...(yield* warningsOf(session, body.change)),
+    ...(yield* warningsOf(session, body.change, losers)),
   ];
   return { warnings, readsLedger: yield* readsLedger(session, review), relation };
 }

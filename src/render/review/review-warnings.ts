@@ -3,14 +3,21 @@ import { type Contribution, sameText } from '../effects/contribution.js';
 import { BACKENDS } from '../effects/declared-plan.js';
 import { appliesNow, eventsAdded, type InstanceResult, type LogicalEvent } from '../stages/instance-result.js';
 import { objectPart, parseInstanceKey } from '../protocol/keys.js';
-import type { ObjectChange } from '../protocol/objects.js';
+import type { ObjectChange, ObjectRef } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
 import { instancesOfObject } from '../worker/object-instances.js';
 import { withoutRenamedKeys } from './renamed-keys.js';
 import { type WinnerChanges, winnerChangesOf } from './winner-changes.js';
 
-/** All warnings of the reviewed object, and the new ones that the change causes for other objects. */
-export function* warningsOf(session: RenderSession, change: ObjectChange): Pausable<readonly string[]> {
+/**
+ * All warnings of the reviewed object, and the new ones that the change causes for other objects.
+ * @param losers The objects whose lost traffic has a warning already.
+ */
+export function* warningsOf(
+  session: RenderSession,
+  change: ObjectChange,
+  losers: readonly ObjectRef[],
+): Pausable<readonly string[]> {
   const ownKeys = instancesOfObject(session.context.plan, change).map(({ key }) => key);
   const own = ownKeys.flatMap((key) => resultOf(session, key)?.events ?? []).filter(appliesNow);
   const others = [...session.changed.values()]
@@ -22,9 +29,9 @@ export function* warningsOf(session: RenderSession, change: ObjectChange): Pausa
     )
     .filter(isWarning);
   const messages = [...own.filter(isWarning), ...others].map((event) => event.message);
-  const ownObject = objectPart(change.alias, change.namespace, change.name);
+  const explained = [change, ...losers].map(({ alias, namespace, name }) => objectPart(alias, namespace, name));
   const winners = yield* withoutRenamedKeys(session, yield* winnerChangesOf(session));
-  const lost = losses(winners, new Set([ownObject, ...others.map(({ object }) => object)]));
+  const lost = losses(winners, new Set([...explained, ...others.map(({ object }) => object)]));
   return [...new Set([...messages, ...takeovers(winners), ...lost, ...lostBackends(session, ownKeys)])];
 }
 

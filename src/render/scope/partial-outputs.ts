@@ -34,6 +34,17 @@ export function outputsOfChanges(base: Outputs, outputs: Outputs): Outputs {
   });
 }
 
+/** The `refKey` of each object that writes some text. */
+export function writersOf(outputs: Outputs): ReadonlySet<string> {
+  const keys = new Set<string>();
+  for (const tree of [...outputs.values()].flatMap(chunkTreesOf)) {
+    eachChunk(tree, (chunk) => {
+      if (chunk.text.trim() !== '') keys.add(writerKey(chunk));
+    });
+  }
+  return keys;
+}
+
 /** The `refKey` of the chunk's object, which is the key of its instance without the component. */
 function writerKey({ owner }: Chunk): string {
   return owner.slice(owner.indexOf(SEPARATOR) + 1);

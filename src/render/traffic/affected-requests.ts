@@ -1,8 +1,9 @@
 import { sameJson } from '../../store/json-value.js';
-import type { Condition, HandoffRecord, RouteRecord } from './declaration.js';
+import type { CertificateRecord, Condition, HandoffRecord, RouteRecord } from './declaration.js';
 import { entryPointsWith, handoffAt, sharingOf } from './handoffs.js';
 import { patternsOf } from './hosts.js';
 import { byPrecedence, type Listener, type Requests, type Route, type Router } from './router.js';
+import { deeperNamesOf } from './shared-ports.js';
 import { type Difference, first, reversed, scan } from './traffic-index.js';
 
 /** The requests of the changed routes themselves. There are as many as the change has declarations. */
@@ -48,10 +49,7 @@ export function* indirectRequests(
       if (sameListener(before.listener(entryPoint, host), after.listener(entryPoint, host))) continue;
       for (const router of routers) yield* requestsOfHost(router, entryPoint, host);
     } else if (kind === 'certificate') {
-      const { entryPoint, host } = declaration.record;
-      if (before.certificate(entryPoint, host) === after.certificate(entryPoint, host)) continue;
-      for (const name of withListenersBelow(after, entryPointsWith(after.index, entryPoint), host))
-        yield* requestsOfHost(after, entryPoint, name);
+      yield* requestsOfCertificate(declaration.record, before, after);
     } else if (kind === 'canary') {
       const { entryPoint, table = '', host } = declaration.record;
       for (const { record } of scan(after.index, 'route', [entryPoint, table, reversed(host)]))
@@ -60,15 +58,33 @@ export function* indirectRequests(
   }
 }
 
+function* requestsOfCertificate(
+  { entryPoint, host }: CertificateRecord,
+  before: Router,
+  after: Router,
+): Generator<Requests> {
+  const formerNames = before.certificateNames(entryPoint, host);
+  const hasSameNames = sameJson(formerNames ?? null, after.certificateNames(entryPoint, host) ?? null);
+  if (hasSameNames && before.certificate(entryPoint, host) === after.certificate(entryPoint, host)) return;
+  // A certificate that is served for more hosts than it covers can lose one of its names.
+  const covered = (hasSameNames ? [] : (formerNames ?? [])).filter((name) => patternsOf(name).has(host));
+  const entryPoints = entryPointsWith(after.index, entryPoint);
+  for (const pattern of [host, ...covered]) {
+    for (const name of withListenersBelow(after, entryPoints, pattern)) yield* requestsOfHost(after, entryPoint, name);
+  }
+}
+
 function sameListener(left: Listener | undefined, right: Listener | undefined): boolean {
   const [one, other] = [left, right].map((listener) => ({ ...listener?.record, field: '', rank: '' }));
   return sameJson(one, other);
 }
 
-function* withAliases({ index }: Router, requests: Requests): Generator<Requests> {
+/** The requests, and those for the other names by which they can arrive. */
+function* withAliases(router: Router, requests: Requests): Generator<Requests> {
+  const { entryPoint, host } = requests;
   yield requests;
-  for (const { record } of scan(index, 'alias', [requests.entryPoint, requests.host]))
-    yield { ...requests, host: record.host };
+  for (const { record } of scan(router.index, 'alias', [entryPoint, host])) yield { ...requests, host: record.host };
+  for (const name of deeperNamesOf(router, entryPoint, host)) yield { ...requests, host: name };
 }
 
 /** The start of the reversed names below a wildcard. */
@@ -87,7 +103,8 @@ function* requestsOfHandoff(router: Router, { entryPoint, host, path, to }: Hand
     yield { entryPoint, host, path, pathType: 'exact' };
     return;
   }
-  yield* requestsAt(router, entryPoint, host);
+  yield* requestsOfHost(router, entryPoint, host);
+  if (host !== '*') return;
   for (const target of [to.http, to.https]) {
     for (const name of withListenersBelow(router, [target], host)) yield* requestsAt(router, target, name);
   }
@@ -95,7 +112,12 @@ function* requestsOfHandoff(router: Router, { entryPoint, host, path, to }: Hand
 
 /** The requests of every route that can serve this host, or a name below it, on the ports of an entry point. */
 function* requestsOfHost(router: Router, entryPoint: string, host: string): Generator<Requests> {
-  for (const one of entryPointsWith(router.index, entryPoint)) yield* requestsAt(router, one, host);
+  const entryPoints = entryPointsWith(router.index, entryPoint);
+  // A wildcard that is handed off spreads over the listeners of the other entry points.
+  const [, ...targets] = host === '*' ? [] : entryPoints;
+  for (const name of [...withListenersBelow(router, targets, host), ...deeperNamesOf(router, entryPoint, host)]) {
+    for (const one of entryPoints) yield* requestsAt(router, one, name);
+  }
 }
 
 function* requestsAt(router: Router, entryPoint: string, host: string): Generator<Requests> {

@@ -6,37 +6,39 @@ import { lostRules } from './access.js';
 import { directRequests, indirectRequests } from './affected-requests.js';
 import { answerOf, type Kinds } from './answer.js';
 import { sharingOf } from './handoffs.js';
-import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
-import { comparedAs } from './shared-ports.js';
-import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
 import {
-  type Difference,
-  diffOf,
-  first,
-  matchKey,
-  scan,
-  type TrafficDiff,
-  type TrafficIndex,
-} from './traffic-index.js';
-
-export interface Side extends Resolution {
-  readonly answer: Answer | undefined;
-}
+  isLost,
+  isStillWanted,
+  losesValidCertificate,
+  type Renders,
+  type Side,
+  type Sides,
+  workingShare,
+} from './losses.js';
+import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
+import { certifiedExample, comparedAs, withSamePorts } from './shared-ports.js';
+import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
+import { type Difference, first, matchKey, scan, type TrafficDiff } from './traffic-index.js';
 
 /** Requests that two renders serve differently. */
-export interface TrafficChange {
-  readonly requests: Requests;
-  readonly before: Side;
-  readonly after: Side;
+export interface TrafficChange extends Sides {
   readonly types: readonly ImpactType[];
   readonly lostRules: readonly AccessRule[];
   /** Their former route is still declared, but another route or listener takes them now. */
   readonly isTaken: boolean;
+  /** Some of them got an answer other than a failure. */
+  readonly worked: boolean;
+  /** Their former object has changed, and no longer has that route. */
+  readonly isWithdrawn: boolean;
+  /** They worked, a stored object still asks for them, and they no longer work. */
+  readonly isLost: boolean;
 }
 
+type RouteChange = Omit<TrafficChange, 'worked' | 'isLost' | 'isWithdrawn'>;
+
 /** Routes the requests that a change can affect through both renders, so the cost is that of the change. */
-export function compareTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly TrafficChange[] {
-  return runToEnd(withinSteps((spend) => compare(kinds, diffOf(was, is), false, spend), Infinity)).found;
+export function compareTraffic(kinds: Kinds, diff: TrafficDiff): readonly TrafficChange[] {
+  return runToEnd(withinSteps((spend) => compare(kinds, withSamePorts(diff), false, spend), Infinity)).found;
 }
 
 /**
@@ -49,28 +51,39 @@ export function compareServedTraffic(
   isUrgent?: (difference: Difference) => boolean,
   maxSteps?: number,
 ): Pausable<SearchResult<TrafficChange>> {
-  return withinSteps((spend) => compare(kinds, withoutNewEntryPoints(diff), true, spend, isUrgent), maxSteps);
+  return withinSteps(
+    (spend) => compare(kinds, withoutNewEntryPoints(withSamePorts(diff)), true, spend, isUrgent),
+    maxSteps,
+  );
 }
 
 function* compare(
   kinds: Kinds,
-  { was, is, differences }: TrafficDiff,
+  { was, is, differences, isUnchanged }: TrafficDiff,
   isServedOnly: boolean,
   spend: Spend,
   isUrgent: (difference: Difference) => boolean = () => false,
 ): Generator<readonly TrafficChange[]> {
   const [before, after] = [new Router(was, spend), new Router(is, spend)];
+  const renders = { older: before, newer: after, isUnchanged };
   const seen = new Set<string>();
   const changesOf = (requests: Requests): readonly TrafficChange[] => {
     const key = [requests.entryPoint, requests.host, requests.path, matchKey(requests)].join('\0');
     const resolution = before.resolve(requests);
     if (seen.has(key) || (isServedOnly && routed(resolution).route === undefined)) return [];
     seen.add(key);
-    const change = changeOf(kinds, requests, resolution, before, after);
-    return change.types.length > 0 ? [change] : [];
+    const change = changeOf(kinds, requests, resolution, renders);
+    if (change.types.length === 0) return [];
+    const { route } = change.before;
+    const example = change.worked || route === undefined ? undefined : certifiedExample(requests, route, before);
+    return example === undefined ? [change] : [change, ...changesOf(example)];
   };
+  // A list of impacts shows such a host as new. Warnings also have to see whether its Service is ready.
+  const isNewHost = (requests: Requests): boolean =>
+    !isServedOnly &&
+    workingShare(after, requests, answerOf(kinds, after, requests, routed(after.resolve(requests)))) === 1;
   const allChangesOf = (requests: Requests): readonly TrafficChange[] =>
-    comparedAs(requests, before, after).flatMap(changesOf);
+    comparedAs(requests, before, after, isNewHost).flatMap(changesOf);
   for (const part of [differences.filter(isUrgent), differences.filter((one) => !isUrgent(one))]) {
     for (const requests of directRequests(part, before, after)) yield allChangesOf(requests);
     for (const requests of indirectRequests(part, before, after)) yield allChangesOf(requests);
@@ -92,13 +105,47 @@ function routed(resolution: Resolution): Resolution {
   return resolution.route?.record.isUnrouted === true ? { ...resolution, route: undefined } : resolution;
 }
 
-function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: Router, newer: Router): TrafficChange {
+function changeOf(kinds: Kinds, requests: Requests, former: Resolution, renders: Renders): TrafficChange {
+  const { older, newer } = renders;
   const next = newer.resolve(requests);
-  const isUnrouted = [former, next].every((one) => routed(one).route === undefined);
-  if (!isUnrouted) return routeChange(kinds, requests, [routed(former), routed(next)], older, newer);
-  // Such requests reach no Service, so they lose nothing. Only what they get in place of the 404 can change.
-  const change = routeChange(kinds, requests, [former, next], older, newer);
-  return { ...change, types: change.types.length > 0 ? ['action'] : [], lostRules: [], isTaken: false };
+  const isWithdrawn = former.route !== undefined && !isStillWanted(former.route, renders);
+  if ([former, next].every((one) => routed(one).route === undefined)) {
+    // Such requests reach no Service, so they lose nothing. Only what they get in place of the 404 can change.
+    const change = routeChange(kinds, requests, [former, next], older, newer);
+    return {
+      ...change,
+      types: change.types.length > 0 ? ['action'] : [],
+      lostRules: [],
+      isTaken: false,
+      worked: false,
+      isWithdrawn,
+      isLost: false,
+    };
+  }
+  const change = routeChange(kinds, requests, [routed(former), routed(next)], older, newer);
+  const worked = workingShare(older, requests, change.before.answer) > 0;
+  const types = new Set(change.types);
+  const losesHttps =
+    change.after.answer === undefined ? staysOnHttp(kinds, requests, newer) : losesValidCertificate(change, renders);
+  if (worked && losesHttps) types.add('tls-removed');
+  const lost = isLost(change, renders);
+  // Nobody sends requests for a host before it is new, although a route for any host would have served them.
+  if (lost && !types.has('tls-removed') && !leavesAnyHost(change)) types.add('failing');
+  return { ...change, types: [...types], worked, isWithdrawn, isLost: lost };
+}
+
+/** A route for any host is there for the hosts that nobody else serves. */
+export function leavesAnyHost({ requests, before, isTaken }: RouteChange): boolean {
+  return isTaken && before.route?.record.host === '*' && requests.host !== '*';
+}
+
+/** For requests without a route on a shared HTTPS port: whether a route for their host forwards them over HTTP. */
+function staysOnHttp(kinds: Kinds, requests: Requests, newer: Router): boolean {
+  const { http, https } = sharingOf(newer.index, requests.entryPoint)?.record.to ?? {};
+  if (http === undefined || requests.entryPoint !== https) return false;
+  const plain = { ...requests, entryPoint: http };
+  const answer = answerOf(kinds, newer, plain, newer.resolve(plain));
+  return answer?.match.host === requests.host && answer.backends.some(({ service }) => service !== undefined);
 }
 
 function routeChange(
@@ -107,7 +154,7 @@ function routeChange(
   [former, latter]: readonly [Resolution, Resolution],
   older: Router,
   newer: Router,
-): TrafficChange {
+): RouteChange {
   const sideOf = (router: Router, resolution: Resolution): Side => ({
     ...resolution,
     answer: answerOf(kinds, router, requests, resolution),
@@ -184,7 +231,7 @@ function staysWithoutTls(router: Router, { route, answer }: Side): boolean {
   const [backend] = route?.record.backends ?? [];
   if (route === undefined || backend === undefined || answer?.certificate === undefined) return false;
   const others = scan(router.index, 'use', [backend.name]).filter(
-    ({ owner, record }) => owner === route.owner && sameMatch(record, route.record),
+    ({ owner, record }) => owner === route.owner && record.isShadowed !== true && sameMatch(record, route.record),
   );
   return others.length > 0 && others.every(({ record }) => !router.certificate(record.entryPoint, record.host));
 }

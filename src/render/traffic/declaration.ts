@@ -31,6 +31,8 @@ export interface CertificateRecord {
   readonly host: string;
   readonly secret: string;
   readonly rank?: string;
+  /** Set if the certificate does not cover all of `host`: the names below that wildcard which it does cover. */
+  readonly names?: readonly string[];
 }
 
 export interface Condition {
@@ -128,7 +130,11 @@ export interface HandoffRecord {
   readonly host: string;
   /** Only this path is taken, but from any listener. */
   readonly path?: string;
+  /** With `path`: only where the listener with this table gets the host. */
+  readonly table?: string;
   readonly to: Readonly<Record<Scheme, string>>;
+  /** With `*`: a load balancer can end TLS before the HTTPS port, so its requests need no certificate. */
+  readonly isOffloaded?: boolean;
 }
 
 export interface TrafficRecords {
@@ -193,7 +199,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     ...{ 'port?': number, 'rank?': key, 'field?': text, 'access?': access, 'failure?': failure, 'isStream?': flag },
     'hasHttp3?': flag,
   },
-  certificate: { entryPoint: key, host: key, secret: key, 'rank?': key },
+  certificate: { entryPoint: key, host: key, secret: key, 'rank?': key, 'names?': [key] },
   route: {
     ...place,
     'regex?': { source: text, prefix: text, 'isWhole?': flag, 'length?': number },
@@ -215,7 +221,14 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   canary: { ...place, service: text, when: text, 'backend?': text },
   fault: { field: text, cause: text, 'fix?': text, 'scope?': text, 'omitsRoutes?': flag },
   reservation: { host: key, 'namespaces?': [text] },
-  handoff: { entryPoint: key, host: key, 'path?': path, to: { http: key, https: key } },
+  handoff: {
+    entryPoint: key,
+    host: key,
+    'path?': path,
+    'table?': key,
+    to: { http: key, https: key },
+    'isOffloaded?': flag,
+  },
 };
 
 /** Returns the path of the first invalid field, or undefined. */

@@ -25,9 +25,9 @@ export function certificateOwnerOf(index: TrafficIndex, entryPoint: string): str
 
 export function handoffAt(
   index: TrafficIndex,
-  { entryPoint, host, path = '' }: Omit<HandoffRecord, 'to'>,
+  { entryPoint, host, path = '', table = '' }: Omit<HandoffRecord, 'to'>,
 ): Handoff | undefined {
-  return first(index, 'handoff', [entryPoint, reversed(host), path]);
+  return first(index, 'handoff', [entryPoint, reversed(host), path, table]);
 }
 
 /** The handoffs of a host and of the wildcards that include it, on the ports of an entry point. */
@@ -40,14 +40,17 @@ export function handoffsAbove(index: TrafficIndex, entryPoint: string, host: str
 /**
  * The handoff that takes some requests from their entry point.
  * @param own What the entry point itself has for them.
+ * @param table That of the listener which would get them, if their scheme is known.
  */
 export function handoffOf(
   index: TrafficIndex,
   { entryPoint, host, path, pathType }: { entryPoint: string; host: string; path: string; pathType: string },
   own: { readonly listener: Declaration<'listener'> | undefined; readonly route: Declaration<'route'> | undefined },
+  table: string | undefined,
 ): Handoff | undefined {
   if (own.route !== undefined && own.route.record.table === undefined) return undefined;
-  const ofPath = pathType === 'exact' ? handoffAt(index, { entryPoint, host, path }) : undefined;
+  const at = (one = ''): Handoff | undefined => handoffAt(index, { entryPoint, host, path, table: one });
+  const ofPath = pathType === 'exact' ? (at(table) ?? at()) : undefined;
   const isTie = own.route?.record.pathType === 'exact' && own.route.record.host === host;
   if (ofPath && !isTie) return ofPath;
   for (const pattern of patternsOf(host)) {

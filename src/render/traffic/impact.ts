@@ -63,8 +63,9 @@ function phrasesOf({
   else if (has('added')) phrases.push(destinationOf(is));
   if (has('owner'))
     phrases.push(has('removed') ? `served by ${titleOf(is.object)}` : `taken from ${titleOf(was.object)}`);
-  if (has('tls-removed')) phrases.push('TLS removed');
-  if (has('tls')) phrases.push(was.certificate === undefined ? 'TLS added' : `certificate ${is.certificate}`);
+  if (has('tls-removed'))
+    phrases.push(is.certificate === undefined ? 'TLS removed' : `certificate ${is.certificate} is for other hosts`);
+  else if (has('tls')) phrases.push(was.certificate === undefined ? 'TLS added' : `certificate ${is.certificate}`);
   if (has('access', 'access-removed')) {
     const gone = was.access.filter(({ type }) => !is.access.some((rule) => rule.type === type));
     phrases.push(...[...new Set([...lostRules, ...gone])].map((rule) => `${ruleTitle(rule)} removed`));
@@ -117,8 +118,14 @@ export function routeTitle({ host, path, pathType, method, headers = [], query =
 
 /** The first route of some changes, and the number of the others. */
 export function routesTitle(changes: readonly TrafficChange[], listed = 1): string {
-  const titles = [...new Set(changes.map(({ requests }) => routeTitle(matchOf(requests))))].sort();
+  const titles = [...new Set(changes.map(requestsTitle))].sort();
   const more = titles.length - listed;
   const others = more > 0 ? ` and ${more} more ${more === 1 ? 'route' : 'routes'}` : '';
   return titles.slice(0, listed).join(', ') + others;
+}
+
+/** The connections of a TCP port have neither a host nor a path. */
+function requestsTitle({ requests, before }: TrafficChange): string {
+  const isPort = before.listener?.record.isStream === true && requests.host === '*';
+  return isPort ? requests.entryPoint : routeTitle(matchOf(requests));
 }

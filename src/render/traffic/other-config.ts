@@ -53,32 +53,36 @@ export function importTraffic(text: ServedTraffic, own: Kinds): OtherTraffic {
   };
 }
 
+/** Whether both configurations have rendered the same revision of an object. */
+export function isSameRevision({ revisions }: OtherTraffic, own: OwnTraffic, object: ObjectRef): boolean {
+  return revisions.get(refKey(object)) === revisionOf(own.find(object));
+}
+
 /**
  * An object loses nothing to this configuration if the two have not rendered the same revision of it. Then its owner has
  * changed or deleted it, or the operator has stopped watching it or its Gateway.
+ * @param edited The objects that change together with the configuration, so that their effect counts as its own.
  */
-export function routeLosses({ kinds, traffic, revisions }: OtherTraffic, own: OwnTraffic): RouteLosses {
-  const isUnchanged = (declaration: Declaration | undefined): boolean => {
-    if (declaration === undefined) return true;
-    const object = objectOf(kinds, declaration);
-    return revisions.get(refKey(object)) === revisionOf(own.find(object));
-  };
-  const diff = diffOf(traffic, own.traffic);
+export function routeLosses(other: OtherTraffic, own: OwnTraffic, edited: readonly ObjectRef[]): RouteLosses {
+  const { kinds, traffic } = other;
+  const editedKeys = new Set(edited.map(refKey));
+  const isUnchanged = (object: ObjectRef): boolean =>
+    editedKeys.has(refKey(object)) || isSameRevision(other, own, object);
+  const diff = diffOf(traffic, own.traffic, isUnchanged);
   const { found, isComplete } = runToEnd(compareServedTraffic(kinds, diff, undefined, MAX_STEPS));
-  const losses = found.filter(isLoss).flatMap((change): RouteLoss[] => {
+  const losses = found.filter(isHeld).flatMap((change): RouteLoss[] => {
     const { route, listener, answer } = change.before;
-    if (answer === undefined || !isUnchanged(route) || !isUnchanged(listener)) return [];
+    const owners = [route ?? [], listener ?? []].flat().map((declaration) => objectOf(kinds, declaration));
+    if (answer === undefined || !owners.every(isUnchanged)) return [];
     const impact = impactOf(change);
     return [{ object: refOf(answer.object), route: impact.route, summary: impact.summary }];
   });
   return { losses, isComplete };
 }
 
-function isLoss({ before, after, isTaken }: TrafficChange): boolean {
-  if (before.answer === undefined || before.answer.failure !== undefined) return false;
-  // Only a setting asks for such a route, so the operator may remove it.
-  if (after.answer === undefined) return before.route?.record.isRequired !== true;
-  if (after.answer.failure !== undefined) return true;
+function isHeld({ before, after, worked, isLost, isTaken }: TrafficChange): boolean {
+  if (!worked || before.answer === undefined) return false;
+  if (after.answer === undefined || after.answer.failure !== undefined) return isLost;
   // A broader route is meant to give way to one that is served now.
   return !isTaken && refKey(before.answer.object) !== refKey(after.answer.object);
 }

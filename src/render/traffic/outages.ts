@@ -83,6 +83,6 @@ function isBrokenBy({ before, after, types }: TrafficChange, fault: FaultRecord,
   const isOmitted = types.includes('removed') || (types.includes('owner') && isOwn(before));
   if (omitsRoutes === true && isOmitted && isInScope(before)) return true;
   // A failing route that takes another object's requests is new, not broken.
-  const wasAskedFor = after.route === undefined || isOwn(before);
+  const wasAskedFor = after.route === undefined ? after.answer !== undefined : isOwn(before);
   return types.includes('failing') && !(after.route && types.includes('removed')) && wasAskedFor && isInScope(after);
 }

@@ -1,6 +1,6 @@
 import { BoundedRegex } from '../../util/bounded-regex.js';
 import { parseInstanceKey } from '../protocol/keys.js';
-import type { Condition, Declaration, PathRegex, RouteRecord } from './declaration.js';
+import type { CertificateRecord, Condition, Declaration, PathRegex, RouteRecord } from './declaration.js';
 import { certificateOwnerOf, type Handoff, handoffOf, sharingOf } from './handoffs.js';
 import { patternsOf, singleLabelPatternsOf } from './hosts.js';
 import { first, matchKey, prefixesIn, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
@@ -46,16 +46,26 @@ export class Router {
 
   /** The Secrets of the most specific certificate. A host can have one for each type of key. */
   certificate(entryPoint: string, host: string): string | undefined {
+    const served = this.#certificates(entryPoint, host);
+    return served.length === 0 ? undefined : served.map(({ secret }) => secret).join(', ');
+  }
+
+  /** The names in that certificate, if a client would refuse it for some of the hosts that it is served for. */
+  certificateNames(entryPoint: string, host: string): readonly string[] | undefined {
+    return this.#certificates(entryPoint, host)[0]?.names;
+  }
+
+  #certificates(entryPoint: string, host: string): readonly CertificateRecord[] {
     const owner = certificateOwnerOf(this.index, entryPoint);
-    if (owner === undefined) return undefined;
+    if (owner === undefined) return [];
     for (const pattern of singleLabelPatternsOf(host)) {
       const parts = [owner, reversed(pattern)];
       const winner = first(this.index, 'certificate', parts);
       if (winner === undefined) continue;
       const own = scan(this.index, 'certificate', [...parts, winner.record.rank ?? '', winner.owner]);
-      return own.map(({ record }) => record.secret).join(', ');
+      return own.map(({ record }) => record);
     }
-    return undefined;
+    return [];
   }
 
   /** The route that takes these requests, apart from those that a more specific route takes. */
@@ -64,7 +74,9 @@ export class Router {
     if (main === undefined) return this.resolveAt(requests);
     const atMain = { ...requests, entryPoint: main };
     const own = this.resolveAt(atMain);
-    const handoff = handoffOf(this.index, atMain, own);
+    const mayTakePath = requests.pathType === 'exact' && requests.entryPoint !== main;
+    const table = mayTakePath ? this.listener(requests.entryPoint, requests.host)?.record.table : undefined;
+    const handoff = handoffOf(this.index, atMain, own, table);
     if (handoff === undefined) return own;
     // Without a scheme, it is unknown which entry point gets them.
     if (requests.entryPoint === main) return { listener: undefined, route: undefined, handoff };

@@ -24,7 +24,7 @@ export function traceRequest(kinds: Kinds, index: TrafficIndex, request: Traffic
   const listens = (entryPoint: string): boolean => {
     const sharing = sharingOf(index, entryPoint)?.record;
     if (sharing) {
-      const { handoff } = router.resolve(requestsOf(entryPoint, request));
+      const { handoff } = router.resolve(requestsOf(sharing.to[request.scheme], request));
       // If nobody names the host, the nearest rule can be on either side.
       if (entryPoint === sharing.entryPoint) return handoff === undefined || handoff.record.host === '*';
       return handoff !== undefined && entryPoint === sharing.to[request.scheme];

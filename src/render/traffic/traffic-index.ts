@@ -2,6 +2,7 @@ import differences from 'sorted-btree/extended/diffAgainst.js';
 import { sameJson } from '../../store/json-value.js';
 import { type BTree, emptyTree, SEPARATOR } from '../../store/snapshot.js';
 import type { TrafficKind } from '../../template/template-io.js';
+import type { ObjectRef } from '../protocol/objects.js';
 import type { Declaration, RouteRecord } from './declaration.js';
 
 /**
@@ -70,8 +71,8 @@ function keysOf(declaration: Declaration): readonly string[] {
       return [join(kind, record.entryPoint, reversed(record.host), record.rank ?? '', owner, record.secret)];
     case 'route': {
       const key = routeKey(declaration);
-      if (record.isShadowed === true) return [join('shadowed', key)];
-      return [key, ...record.backends.map(({ name }) => join('use', name, key))];
+      const uses = record.backends.map(({ name }) => join('use', name, key));
+      return [record.isShadowed === true ? join('shadowed', key) : key, ...uses];
     }
     case 'backend':
       return [join(kind, record.name, owner)];
@@ -80,8 +81,8 @@ function keysOf(declaration: Declaration): readonly string[] {
     case 'reservation':
       return [join(kind, record.host, owner)];
     case 'handoff': {
-      const { entryPoint, host, path = '', to } = record;
-      const key = join(kind, entryPoint, reversed(host), path, owner);
+      const { entryPoint, host, path = '', table = '', to } = record;
+      const key = join(kind, entryPoint, reversed(host), path, table, owner);
       const sharing = host === '*' ? [entryPoint, to.http, to.https] : [];
       return [key, ...sharing.map((one) => join('sharing', one, key))];
     }
@@ -191,10 +192,16 @@ export interface TrafficDiff {
   readonly was: TrafficIndex;
   readonly is: TrafficIndex;
   readonly differences: readonly Difference[];
+  /** Whether both have rendered the same version of an object. Such an object still asks for all that it did. */
+  readonly isUnchanged: (object: ObjectRef) => boolean;
 }
 
-export function diffOf(was: TrafficIndex, is: TrafficIndex): TrafficDiff {
-  return { was, is, differences: was === is ? [] : differencesOf(was, is) };
+export function diffOf(
+  was: TrafficIndex,
+  is: TrafficIndex,
+  isUnchanged: TrafficDiff['isUnchanged'] = () => false,
+): TrafficDiff {
+  return { was, is, differences: was === is ? [] : differencesOf(was, is), isUnchanged };
 }
 
 function differencesOf(before: TrafficIndex, after: TrafficIndex): readonly Difference[] {

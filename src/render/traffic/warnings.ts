@@ -1,16 +1,23 @@
-// The impacts that an author or another object's owner has to hear about (docs/concepts/traffic-impact.md#warnings).
+// The impacts that an author or another object's owner has to hear about (docs/concepts/traffic-impact.md#lost-requests).
 import { runToEnd } from '../../util/pausable.js';
 import type { ObjectEvent } from '../protocol/messages.js';
+import { refKey } from '../protocol/keys.js';
 import { type ObjectRef, refOf } from '../protocol/objects.js';
-import type { NamedObject } from '../protocol/traffic.js';
+import type { Answer, NamedObject } from '../protocol/traffic.js';
 import { type Kinds, objectOf } from './answer.js';
-import { compareServedTraffic, type TrafficChange } from './compare.js';
+import { compareServedTraffic, leavesAnyHost, type TrafficChange } from './compare.js';
 import { routesTitle, titleOf } from './impact.js';
 import { diffOf, type TrafficIndex } from './traffic-index.js';
 
 interface Loss {
   readonly object: NamedObject;
   readonly message: string;
+}
+
+export interface TrafficWarnings {
+  readonly messages: readonly string[];
+  /** The objects that lose traffic. */
+  readonly losers: readonly NamedObject[];
 }
 
 /** Warnings of one kind beyond this number are only counted. */
@@ -20,26 +27,30 @@ export const INCOMPLETE_WARNING =
   'not all routes were compared, because the change affects too many routes or costly regular expressions: ' +
   'the rest may lose traffic, TLS or access rules without a warning; rendergate diff compares all of them';
 
-export function trafficWarnings(kinds: Kinds, changes: readonly TrafficChange[]): readonly string[] {
-  const notable = changes.filter((change) => !leavesCatchAll(change));
-  const withoutTls = notable.filter(
-    ({ types, after }) => types.includes('tls-removed') && !(after.route && types.includes('removed')),
-  );
-  return [
+/** @param isUnready Whether requests go to a Service without ready endpoints now, and did not before. */
+export function trafficWarnings(
+  kinds: Kinds,
+  changes: readonly TrafficChange[],
+  isUnready: (change: TrafficChange) => boolean,
+): TrafficWarnings {
+  const lossWording = (change: TrafficChange): Wording =>
+    lostWarning(kinds, change) ?? (isUnready(change) ? unreadyWarning(change) : takenWarning(kinds, change));
+  const losses = lossesOf(changes, lossWording);
+  const withoutTls = lossesOf(changes.filter(losesTls), tlsWarning);
+  const messagesOf = (all: readonly Loss[]): readonly string[] => all.map(({ message }) => message);
+  const withoutRules = changes.filter((change) => change.lostRules.length > 0 && !leavesAnyHost(change));
+  const messages = [
     capped(changes.flatMap(closedWarning), 'entry points lose their route'),
-    capped(
-      lossesOf(kinds, changes).map(({ message }) => message),
-      'objects lose traffic',
-    ),
-    capped(summarize(withoutTls, tlsWarning), 'objects lose TLS'),
-    capped(
-      summarize(
-        notable.filter(({ lostRules }) => lostRules.length > 0),
-        accessWarning,
-      ),
-      'objects lose access rules',
-    ),
-  ].flat();
+    capped(messagesOf(losses), 'objects lose traffic'),
+    capped(messagesOf(withoutTls), 'objects lose TLS'),
+    capped(summarize(withoutRules, accessWarning), 'objects lose access rules'),
+  ];
+  return { messages: messages.flat(), losers: [...losses, ...withoutTls].map(({ object }) => object) };
+}
+
+/** An object that removes its own route loses that route's TLS too, which needs no warning. */
+function losesTls({ types, after, worked, isWithdrawn }: TrafficChange): boolean {
+  return worked && types.includes('tls-removed') && !(isWithdrawn && after.route && types.includes('removed'));
 }
 
 function closedWarning({ requests, before: { route, answer }, after }: TrafficChange): string[] {
@@ -55,28 +66,24 @@ export function lossEvents(
   uidOf: (object: ObjectRef) => string | undefined,
 ): readonly ObjectEvent[] {
   const { found } = runToEnd(compareServedTraffic(kinds, diffOf(before, after)));
-  return lossesOf(kinds, found).map(({ object, message }) => {
+  // An object whose routes fail or disappear gets the cause from its templates.
+  const taken = found.filter((change) => change.isTaken && !leavesAnyHost(change) && !leavesOwnWildcard(kinds, change));
+  const wording = (change: TrafficChange): Wording =>
+    lostWarning(kinds, change) ??
+    (losesTls(change) && change.isLost ? tlsWarning(change) : takenWarning(kinds, change));
+  return lossesOf(taken, wording).map(({ object, message }) => {
     const uid = uidOf(object);
     return { ...refOf(object), ...(uid !== undefined && { uid }), type: 'Warning', reason: 'TrafficTaken', message };
   });
 }
 
-/** One entry for each object that loses requests to another, although it still asks for them. */
-function lossesOf(kinds: Kinds, changes: readonly TrafficChange[]): readonly Loss[] {
-  const taken = changes.filter(
-    (change) => change.isTaken && !leavesCatchAll(change) && !leavesOwnWildcard(kinds, change),
-  );
-  return groups(taken, (change) => lossWarning(kinds, change)).flatMap(({ members: [first], message }) =>
+function lossesOf(changes: readonly TrafficChange[], wording: (change: TrafficChange) => Wording): readonly Loss[] {
+  return groups(changes, wording).flatMap(({ members: [first], message }) =>
     first?.before.answer === undefined ? [] : [{ object: first.before.answer.object, message }],
   );
 }
 
-/** A route for any host is there for the hosts that nobody else serves, so serving a new one is an ordinary change. */
-function leavesCatchAll({ requests, before, isTaken }: TrafficChange): boolean {
-  return isTaken && before.route?.record.host === '*' && requests.host !== '*';
-}
-
-/** The same holds for a wildcard, within its namespace. */
+/** Within its namespace, a wildcard is there for the hosts that nobody else serves. */
 function leavesOwnWildcard(kinds: Kinds, { requests, before, after }: TrafficChange): boolean {
   const [host = '', winner] = [before.route?.record.host, after.route ?? after.listener];
   if (!host.startsWith('*') || host === requests.host || winner === undefined) return false;
@@ -86,18 +93,53 @@ function leavesOwnWildcard(kinds: Kinds, { requests, before, after }: TrafficCha
 /** The text before and after the routes in a message. Undefined if there is nothing to say. */
 type Wording = readonly [string, string] | undefined;
 
-function lossWarning(kinds: Kinds, { before, after }: TrafficChange): Wording {
-  const winner = after.route ?? after.listener;
-  if (before.answer === undefined || winner === undefined) return undefined;
-  const [loser, title] = [titleOf(before.answer.object), titleOf(objectOf(kinds, winner))];
-  if (after.route !== undefined) return [`${loser} loses `, ` to ${title}`];
-  const field = winner.record.field === undefined ? '' : `${winner.record.field} of `;
-  const outcome = after.listener?.record.isStream === true ? 'closes its connections' : 'answers 404';
-  return [`${loser} loses `, `: ${field}${title} takes the host, and ${outcome}`];
+/** Every lost request has this warning or that of `tlsWarning`. A failure's cause is left out: it may be another tenant's. */
+function lostWarning(kinds: Kinds, change: TrafficChange): Wording {
+  const { before, after, isLost } = change;
+  if (!isLost || before.answer === undefined || losesTls(change)) return undefined;
+  const effect = after.answer === undefined ? whyUnrouted(kinds, change) : whoFails(before.answer, after.answer);
+  return [`${titleOf(before.answer.object)} loses `, `: ${effect}`];
 }
 
-function tlsWarning({ before: { answer } }: TrafficChange): Wording {
-  return answer && [`${titleOf(answer.object)}: `, ' will no longer be served over TLS'];
+function whyUnrouted(kinds: Kinds, { before, after, isTaken }: TrafficChange): string {
+  const isStream = (after.listener ?? before.listener)?.record.isStream === true;
+  const { handoff, listener } = after;
+  if (isTaken && handoff !== undefined && handoff.record.host !== '*' && before.handoff === undefined)
+    return `${titleOf(objectOf(kinds, handoff))} takes the host, and answers 404`;
+  if (!isTaken || listener === undefined)
+    return isStream ? 'no route will take the connections' : 'no route will take the requests';
+  const field = listener.record.field === undefined ? '' : `${listener.record.field} of `;
+  const outcome = isStream ? 'closes its connections' : 'answers 404';
+  return `${field}${titleOf(objectOf(kinds, listener))} takes the host, and ${outcome}`;
+}
+
+function whoFails(before: Answer, { object, rule, backends, failure }: Answer): string {
+  const share = backends.some((backend) => backend.failure === undefined) ? 'some of the' : 'the';
+  const effect = failure?.status === undefined ? 'connections will be closed' : `requests will get a ${failure.status}`;
+  if (refKey(object) === refKey(before.object)) return `${share} ${effect}`;
+  return `${share} ${effect}, because of ${rule === undefined ? '' : `${rule} of `}${titleOf(object)}`;
+}
+
+function unreadyWarning({ before, after }: TrafficChange): Wording {
+  if (before.answer === undefined || after.answer === undefined) return undefined;
+  const effect = `the requests will get a 503 until the Service of ${titleOf(after.answer.object)} has a ready endpoint`;
+  return [`${titleOf(before.answer.object)} loses `, `: ${effect}`];
+}
+
+/** For requests that still work. */
+function takenWarning(kinds: Kinds, change: TrafficChange): Wording {
+  const { before, after, isTaken } = change;
+  if (!isTaken || leavesAnyHost(change) || leavesOwnWildcard(kinds, change)) return undefined;
+  if (before.answer === undefined || after.answer === undefined) return undefined;
+  return [`${titleOf(before.answer.object)} loses `, ` to ${titleOf(after.answer.object)}`];
+}
+
+function tlsWarning({ before: { answer }, after }: TrafficChange): Wording {
+  const effect =
+    after.answer?.certificate === undefined
+      ? 'will no longer be served over TLS'
+      : 'will get a TLS certificate for other hosts';
+  return answer && [`${titleOf(answer.object)}: `, ` ${effect}`];
 }
 
 /** The values of a rule are left out, because they may be another tenant's. */

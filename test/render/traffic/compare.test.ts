@@ -36,7 +36,7 @@ it('stops a review early among costly regular expressions, but not a full compar
   const { found, isComplete } = compareInReview(...indexes);
   expect(found.length).toBeLessThan(40);
   expect(isComplete).toBe(false);
-  expect(compareTraffic(KINDS, ...indexes)).toHaveLength(60);
+  expect(compareTraffic(KINDS, diffOf(...indexes))).toHaveLength(60);
 });
 
 it('finds a removed route in a review that also adds more routes to a new entry point than it has steps', () => {

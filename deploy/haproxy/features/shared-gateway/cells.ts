@@ -22,6 +22,8 @@ declare module '../../common/cells.js' {
     'shared-hosts': {
       /** The names that the Ingresses leave to routes, or do not have. */
       routed: true;
+      /** The names that a route has on port 443. Published only if a trusted proxy can end TLS. */
+      'on-https': true;
     };
     'shared-tls': {
       /** By name. That of the most specific listener wins. */

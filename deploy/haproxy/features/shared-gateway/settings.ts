@@ -16,10 +16,20 @@ export function isSharedGateway({ sharedGateway }: ExtraContext, { namespace, na
   return sharedGateway === `${namespace}/${name}`;
 }
 
-/** Whether the ports of the Ingresses can serve a listener. A load balancer can end TLS before the HTTPS port. */
-export function fitsSharedPorts({ bind, proxyProtocol }: ExtraContext, port: number, protocol: string): boolean {
+/** Whether a load balancer can end TLS, and send plain HTTP that the port marks as HTTPS. */
+export function mayBeOffloaded({ bind, proxyProtocol }: ExtraContext): boolean {
+  return listOf(bind?.offloaded).length > 0 || proxyProtocol?.enabled === true;
+}
+
+/** The same for a load balancer that marks it with X-Forwarded-Proto. */
+export function trustsForwardedScheme({ trustedProxies }: ExtraContext): boolean {
+  return listOf(trustedProxies).length > 0;
+}
+
+/** Whether the ports of the Ingresses can serve a listener. */
+export function fitsSharedPorts(extraContext: ExtraContext, port: number, protocol: string): boolean {
   if (port === SHARED_PORTS.http) return protocol === 'HTTP';
   if (port !== SHARED_PORTS.https) return false;
-  const mayBeOffloaded = listOf(bind?.offloaded).length > 0 || proxyProtocol?.enabled === true;
-  return protocol === 'HTTPS' || (protocol === 'HTTP' && mayBeOffloaded);
+  if (protocol === 'HTTP') return mayBeOffloaded(extraContext) || trustsForwardedScheme(extraContext);
+  return protocol === 'HTTPS';
 }

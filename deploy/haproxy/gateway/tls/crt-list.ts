@@ -2,7 +2,7 @@
 // certificate. A deeper name that no certificate covers gets the default certificate, which a client rejects either way.
 import { sortBy } from 'rendergate';
 import { isHost, wildcardOf } from '../../common/hostnames.js';
-import { type Candidate, chooseCertificates } from '../../tls/certificate-choice.js';
+import { type Candidate, chooseCertificates, otherNames } from '../../tls/certificate-choice.js';
 import { matchesName } from '../listeners/listeners.js';
 import type { Certificates, CrtListEntry, ListenerSpec } from '../types.js';
 
@@ -27,16 +27,21 @@ export function certificatesOf(listeners: TlsListener[], sharing: PortSharing): 
   const isDefault = sharing === 'nobody' || !broadest?.listener.hostname;
   const chosen = certificatesByName(specificFirst, isDefault ? fallback : undefined);
   const entries = [...chosen].flatMap(([host, candidates]) =>
-    candidates.map(({ secret, keyType }) => ({ secret, host, isEcdsa: keyType === 'ec' })),
+    candidates.map((one) => ({ secret: one.secret, host, isEcdsa: one.keyType === 'ec', ...otherNames(one, host) })),
   );
-  return { entries, ...(fallback && { fallback: fallback.secret }) };
+  const { names: fallbackNames } = otherNames(isDefault ? fallback : undefined, '*');
+  return { entries, ...(fallback && { fallback: fallback.secret }), ...(fallbackNames && { fallbackNames }) };
 }
 
 /** A kept host needs a line of its own, or it would get the certificate of the wildcard that it is kept from. */
-export function entriesForKeptHost({ entries, fallback }: Certificates, host: string): CrtListEntry[] {
+export function entriesForKeptHost(
+  { entries, fallback, fallbackNames: names }: Certificates,
+  host: string,
+): CrtListEntry[] {
   const named = entries.filter((entry) => entry.host === host);
   const covering = named.length > 0 ? named : entries.filter((entry) => entry.host === wildcardOf(host));
-  const chosen = covering.length === 0 && fallback ? [{ secret: fallback, isEcdsa: false }] : covering;
+  const chosen =
+    covering.length === 0 && fallback ? [{ secret: fallback, isEcdsa: false, ...(names && { names }) }] : covering;
   return chosen.map((entry) => ({ ...entry, host }));
 }
 

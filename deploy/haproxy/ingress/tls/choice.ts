@@ -5,7 +5,15 @@ import { namespaceOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
 import type { Instance } from '../../common/instance.js';
 import { isLeftToRoutes, listenerCertificates } from '../../features/shared-gateway/cells.js';
-import { type Candidate, candidateOf, FIT, type Fit, fitOf, isStandIn } from '../../tls/certificate-choice.js';
+import {
+  type Candidate,
+  candidateOf,
+  FIT,
+  type Fit,
+  fitOf,
+  isUnknown,
+  otherNames,
+} from '../../tls/certificate-choice.js';
 import { certificateFile } from '../../tls/certificates.js';
 import { leafOf } from '../../tls/secret.js';
 
@@ -17,6 +25,8 @@ export type Offer = {
   certificates: { file: string; secret: string }[];
   hasEcdsa: boolean;
   fit: Fit;
+  /** Set if the certificate does not cover the name. */
+  names?: string[];
   /** That of the object. The default certificate has none. */
   rank: Rank | null;
   /** As in ingress-nginx, the default certificate replaces one for other names, even if it has other names too. */
@@ -121,11 +131,7 @@ export function offerFrom(chosen: (Candidate & { file: string })[], name: string
     certificates: chosen.map(({ file, secret }) => ({ file, secret })),
     hasEcdsa: chosen.some(({ keyType }) => keyType === 'ec'),
     fit: !chosen[0] || isUnknown(chosen[0]) ? FIT.good : fitOf(chosen[0], name),
+    ...otherNames(chosen[0], name),
     rank,
   };
-}
-
-/** Nothing replaces such a certificate. An unreadable one must reach the checker, or a damaged renewal would be admitted. */
-export function isUnknown(candidate: Candidate): boolean {
-  return candidate.keyType === undefined || isStandIn(candidate);
 }

@@ -11,13 +11,14 @@ import {
   covers,
   FIT,
   fitOf,
+  isUnknown,
 } from '../../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../../tls/certificates.js';
 import { isPlaceholder, leafOf } from '../../tls/secret.js';
 import { publishServerFile, type SecretFile } from '../../tls/secret-files.js';
 import { hasWholeHost, permittedTlsHosts } from '../hosts/ownership.js';
 import type { IngressInstance, IngressPlan } from '../types.js';
-import { defaultCandidate, isUnknown, offerFrom } from './choice.js';
+import { defaultCandidate, offerFrom } from './choice.js';
 
 const CERTS = 'certs/';
 
