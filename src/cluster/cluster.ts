@@ -24,6 +24,8 @@ export interface Cluster {
   readonly problems: readonly string[];
   /** The problems that are errors. The others are lists that are still in progress. */
   readonly failures: readonly string[];
+  /** Whether the API server is up, and answers one of those lists with an error. */
+  readonly refusesWatch?: boolean;
   close(): Promise<void>;
 }
 

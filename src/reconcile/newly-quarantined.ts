@@ -5,3 +5,12 @@ export function newlyQuarantined(now: readonly QuarantineEntry[], before: readon
   const known = new Set(before.map(refKey));
   return now.filter((entry) => !known.has(refKey(entry)));
 }
+
+/**
+ * The entries that hold a configuration. An object that was never served loses nothing in quarantine.
+ * @param served The reply to `servedObjects` of the previous configuration.
+ */
+export function previouslyServed(entries: readonly QuarantineEntry[], served: readonly string[]): QuarantineEntry[] {
+  const keys = new Set(served);
+  return entries.filter((entry) => keys.has(refKey(entry)));
+}

@@ -14,8 +14,24 @@ const DIGITS = 16;
  */
 export function configDigest(source: ConfigSource): string {
   const files = source.kind === 'files' ? Object.fromEntries(source.files) : {};
-  const text = JSON.stringify({ spec: valueAt(documentOf(source), ['spec']), files }, withSortedKeys);
-  return `sha256-${createHash('sha256').update(text).digest('hex').slice(0, DIGITS)}`;
+  return `sha256-${digestOf({ spec: valueAt(documentOf(source), ['spec']), files })}`;
+}
+
+/**
+ * Accepts the losses of an upgrade. If that also changes objects of the chart, their digest follows a dot. Otherwise an
+ * acceptance that is left in place would cover a later change of those objects alone.
+ */
+export function lossDigest(source: ConfigSource, objects: Readonly<Record<string, unknown>>): string {
+  return configDigest(source) + (Object.keys(objects).length === 0 ? '' : `.${digestOf(objects)}`);
+}
+
+/** The part of a `lossDigest` that the servers can verify. */
+export function configPartOf(digest: string): string {
+  return digest.replace(/\..*/, '');
+}
+
+function digestOf(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value, withSortedKeys)).digest('hex').slice(0, DIGITS);
 }
 
 /** The digest that the annotation of a RenderConfig or a ConfigMap names. */

@@ -165,11 +165,8 @@ export abstract class FollowedConfig {
   #health(): HealthResult {
     const { generation } = this.swap;
     const problem = this.newestProblem;
-    if (
-      generation === undefined &&
-      (this.current === undefined || this.#problem?.kind === 'failing' || this.swap.triesFallback)
-    )
-      return { ok: false, reason: this.whyNone };
+    const isStuck = this.#problem?.kind === 'failing' || (this.swap.triesFallback && this.isRejected);
+    if (generation === undefined && (this.current === undefined || isStuck)) return { ok: false, reason: this.whyNone };
     if (problem === undefined) return generation === undefined ? { ok: true } : { ok: true, note: nameOf(generation) };
     const which = problem.generation === undefined ? 'it' : `generation ${problem.generation}`;
     const inUse = generation === undefined ? '' : `${nameOf(generation)} is in use; `;

@@ -7,7 +7,7 @@ import type { ConfigSource, SourcedConfig } from '../accepted/config-source.js';
 import { type Candidate, FALLBACK, type Outcome } from './candidate.js';
 import type { Iteration } from './iteration.js';
 import { LossGuard, type Refusal } from './loss-guard.js';
-import { type Cause, type Blocker, tryIteration } from './trial.js';
+import { type Blocker, tryIteration } from './trial.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
 
 export interface SwapOptions {
@@ -26,23 +26,13 @@ export interface SwapOptions {
 /** A refused candidate is retried because the objects may have changed. Each retry costs a cold render. */
 const RETRY = { firstMs: 10_000, maxMs: 600_000 };
 
-/**
- * The causes that abort each kind of attempt at startup, so that the other configuration can be tried. `stalled` is
- * none of them, because a cold render has no timeout.
- */
-const ABORT_CAUSES = {
-  /** The newest configuration, while the fallback is untried. */
-  newest: ['config', 'blocked', 'objects'],
-  /** The same, if it has another `check.command`, which may be why there is no verdict. */
-  newChecker: ['config', 'blocked', 'objects', 'checker'],
-  fallback: ['config', 'blocked'],
-  /** The newest configuration, after the fallback has failed too. */
-  last: ['config'],
-  /** There is no fallback, or a configuration is in use. */
-  only: [],
-} as const satisfies Record<string, readonly Cause[]>;
+const NO_BASELINE = 'the last accepted configuration could not be rendered';
+const AFTER_FALLBACK = 'it is tried when the last accepted configuration has started';
 
-type Attempt = keyof typeof ABORT_CAUSES;
+/** Whether a blocker ends a first render, so that the other configuration can be tried. */
+type GivesWay = (blocker: Blocker) => boolean;
+
+const NEVER: GivesWay = () => false;
 
 /**
  * Keeps one iteration in use and replaces it with the newest candidate, once that has passed a cold render and a check
@@ -50,8 +40,7 @@ type Attempt = keyof typeof ABORT_CAUSES;
  *
  * Only one candidate is on trial at a time, and none while the iteration in use is cold. A newer candidate
  * aborts the running trial, unless that is a first render which is making progress. A refused candidate leaves no state
- * behind. If the first candidate does not pass, the last accepted configuration is activated, and the candidate is
- * retried beside it like any change.
+ * behind. A process starts with the last accepted configuration, the *fallback*, and tries a different one like any change.
  */
 export class IterationSwap {
   #current: Iteration | undefined;
@@ -61,7 +50,8 @@ export class IterationSwap {
   readonly #guard: LossGuard;
   #mayFallBack = false;
   #fallbackReadAt = 0;
-  #hasFallbackFailed = false;
+  /** The fallback waits to publish, because the newest candidate may replace it in a moment. */
+  #awaitsFirstTrial = false;
   #term: AbortSignal | undefined;
   #trial = new AbortController();
   /** The candidate of the running or the last trial. */
@@ -159,8 +149,14 @@ export class IterationSwap {
     while (!signal.aborted) {
       const wanted = this.#wanted;
       if (this.#inUse === undefined && (wanted !== undefined || this.#mayFallBack)) await this.#start(wanted, signal);
-      else if (wanted === undefined || wanted === this.#inUse) await this.#changed.wait(MAX_TIMER_MS, signal);
-      else if (!(await this.#attempt(wanted, 'only'))) await this.#pause(wanted, signal);
+      else if (wanted === undefined || wanted === this.#inUse) {
+        this.#endFirstTrial();
+        await this.#changed.wait(MAX_TIMER_MS, signal);
+      } else {
+        const isInUse = await this.#attempt(wanted, NEVER);
+        this.#endFirstTrial();
+        if (!isInUse) await this.#pause(wanted, signal);
+      }
     }
   }
 
@@ -168,21 +164,33 @@ export class IterationSwap {
   async #start(wanted: Candidate | undefined, signal: AbortSignal): Promise<void> {
     const fallback = await this.#fallbackFor(wanted);
     if (wanted !== this.#wanted) return;
-    if (wanted !== undefined) {
-      const attempt = this.#attemptBefore(fallback, wanted);
-      if ((await this.#attempt(wanted, attempt, fallback)) || wanted !== this.#wanted) return;
-      if (fallback === undefined || this.#inUse !== undefined) return this.#pause(wanted, signal);
+    if (fallback !== undefined) {
+      if (wanted !== undefined && wanted !== this.#refused)
+        this.options.onOutcome(wanted, { kind: 'pending', message: AFTER_FALLBACK });
+      this.#awaitsFirstTrial = wanted !== undefined;
+      if (await this.#attempt(fallback, (blocker) => this.#replacesFallback(fallback, blocker))) return;
+      this.#awaitsFirstTrial = false;
     }
-    if (fallback !== undefined && (await this.#attempt(fallback, 'fallback'))) return;
-    const isFirstFailure = fallback !== undefined && !this.#hasFallbackFailed;
-    if (isFirstFailure) this.#hasFallbackFailed = true;
-    else if (wanted === this.#wanted) await this.#changed.wait(this.#backoff.next(), signal);
+    if (wanted !== this.#wanted) return;
+    if (wanted === undefined) return this.#changed.wait(this.#backoff.next(), signal);
+    const isInUse = await this.#attempt(wanted, ({ cause }) => fallback !== undefined && cause === 'config');
+    if (!isInUse) await this.#pause(wanted, signal);
+    else if (fallback !== undefined && !this.#guard.accepts(wanted)) this.options.onUncompared?.(NO_BASELINE);
   }
 
-  #attemptBefore(fallback: Candidate | undefined, { config }: Candidate): Attempt {
-    if (fallback === undefined) return 'only';
-    if (this.#hasFallbackFailed) return 'last';
-    return isDeepStrictEqual(config.check.command, fallback.config.check.command) ? 'newest' : 'newChecker';
+  /** The newest candidate then comes into use without a comparison. So a fault that would stop both does not count. */
+  #replacesFallback(fallback: Candidate, { cause, isTemporary }: Blocker): boolean {
+    const wanted = this.#wanted;
+    if (cause === 'config' || (cause === 'blocked' && isTemporary !== true)) return true;
+    if (wanted === undefined || cause === 'objects') return false;
+    const hasNewChecker = !isDeepStrictEqual(wanted.config.check.command, fallback.config.check.command);
+    return this.#guard.accepts(wanted) || (cause === 'checker' && hasNewChecker);
+  }
+
+  #endFirstTrial(): void {
+    if (!this.#awaitsFirstTrial) return;
+    this.#awaitsFirstTrial = false;
+    this.#leadCurrent();
   }
 
   async #fallbackFor(wanted: Candidate | undefined): Promise<Candidate | undefined> {
@@ -197,13 +205,12 @@ export class IterationSwap {
   }
 
   /** Whether the candidate is in use now. Never rejects. */
-  async #attempt(candidate: Candidate, attempt: Attempt, lastAccepted?: Candidate): Promise<boolean> {
+  async #attempt(candidate: Candidate, givesWay: GivesWay): Promise<boolean> {
     const trial = (this.#trial = new AbortController());
     const { signal } = trial;
     if (this.#closing.signal.aborted) return false;
     const old = this.#inUse === undefined ? undefined : this.#current;
     const keepsTrying = old === undefined && !candidate.wasRefused;
-    const fallback = attempt === 'last' ? undefined : lastAccepted;
     this.#tried = candidate;
     this.#mustFinish = keepsTrying;
     if (old !== undefined) {
@@ -217,51 +224,38 @@ export class IterationSwap {
     next.isOnTrial = old !== undefined;
     if (old === undefined) {
       this.#current = next;
-      // With a fallback, it must not publish before it is known to serve the same objects.
-      this.#mayPublish = keepsTrying && fallback === undefined;
+      this.#mayPublish = keepsTrying;
       this.#leadCurrent();
     }
     const end = await tryIteration(next, {
-      passesWithRoot: keepsTrying && fallback === undefined,
       keepsTrying,
       signal,
       onBlocker: (problem) => {
-        if (problem !== undefined) return this.#onBlocked(candidate, problem, attempt);
+        if (problem !== undefined) return this.#onBlocked(candidate, problem, givesWay);
         this.#mustFinish = keepsTrying;
         this.options.onOutcome(candidate, { kind: 'pending', message: pending(old) });
       },
     });
-    if (end.kind === 'passed') return this.#useUnlessHeld(next, candidate, old, fallback, signal);
+    if (end.kind === 'passed') return this.#useUnlessHeld(next, candidate, old, signal);
     await this.#discard(next);
     if (end.kind === 'refused') this.#refuse(candidate, end);
     return false;
   }
 
-  /** At start, the fallback is rendered for the comparison, and comes into use if the candidate is held. */
   async #useUnlessHeld(
     next: Iteration,
     candidate: Candidate,
     old: Iteration | undefined,
-    fallback: Candidate | undefined,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const needsBaseline = fallback !== undefined && !this.#guard.accepts(candidate);
-    const baseline = needsBaseline ? await this.#guard.baseline(await this.#open(fallback), signal) : undefined;
-    const previous = old ?? baseline;
-    const isCompared = previous !== undefined || candidate.wasRefused;
-    const refusal = isCompared ? await this.#guard.refusal(candidate, next, previous, signal) : undefined;
+    const isCompared = old !== undefined || candidate.wasRefused;
+    const refusal = isCompared ? await this.#guard.refusal(candidate, next, old, signal) : undefined;
     this.#mustFinish = false;
-    if (signal.aborted) {
-      await Promise.all([this.#discard(next), baseline?.close()]);
-      return false;
-    }
-    if (refusal === undefined) {
+    if (refusal === undefined && !signal.aborted) {
       await this.#swapIn(next, candidate, old);
-      await baseline?.close();
       return true;
     }
-    if (baseline !== undefined && fallback !== undefined) await this.#swapIn(baseline, fallback, undefined);
-    this.#refuse(candidate, refusal);
+    if (refusal !== undefined && !signal.aborted) this.#refuse(candidate, refusal);
     await this.#discard(next);
     return false;
   }
@@ -291,19 +285,22 @@ export class IterationSwap {
     }
   }
 
-  #onBlocked(candidate: Candidate, { cause, message }: Blocker, attempt: Attempt): void {
+  #onBlocked(candidate: Candidate, blocker: Blocker, givesWay: GivesWay): void {
+    const { cause, message } = blocker;
     const trial = this.#trial;
+    const isFallback = candidate.generation === FALLBACK;
     const text = cause === 'config' ? withSuspectSettings(message, candidate.config, undefined) : message;
     this.options.onOutcome(candidate, { kind: 'failing', message: text, cause });
     this.#mustFinish = false;
+    if (!isFallback) this.#endFirstTrial();
     this.#abortIfSuperseded();
-    if (ABORT_CAUSES[attempt].some((one) => one === cause)) {
-      if (cause === 'config' && attempt !== 'fallback') this.#refused = candidate;
+    if (givesWay(blocker)) {
+      if (!isFallback) this.#refused = candidate;
       trial.abort();
-    }
-    // The fallback may have been unreadable at start.
-    if (attempt === 'only' && cause === 'config' && performance.now() - this.#fallbackReadAt > RETRY.firstMs)
+    } else if (cause === 'config' && performance.now() - this.#fallbackReadAt > RETRY.firstMs) {
+      // The fallback may have been unreadable at start.
       void this.#fallbackFor(candidate).then((found) => found && this.#inUse === undefined && trial.abort());
+    }
   }
 
   #refuse(candidate: Candidate, { message: problem, hold }: Refusal): void {
@@ -332,7 +329,7 @@ export class IterationSwap {
   }
 
   #leadCurrent(): void {
-    if (this.#term !== undefined && this.#mayPublish) this.#current?.lead(this.#term);
+    if (this.#term !== undefined && this.#mayPublish && !this.#awaitsFirstTrial) this.#current?.lead(this.#term);
   }
 }
 

@@ -1,9 +1,8 @@
 import { messageOf } from '../../util/system-error.js';
-import { configDigest } from '../accepted/config-digest.js';
+import { configDigest, configPartOf } from '../accepted/config-digest.js';
 import type { SourcedConfig } from '../accepted/config-source.js';
 import type { Iteration } from './iteration.js';
 import { type Loss, lossOf } from './losses.js';
-import { tryForComparison } from './trial.js';
 
 /** Why a configuration is held, which would be used otherwise. */
 export interface Hold extends Pick<Loss, 'objects'> {
@@ -17,7 +16,6 @@ export interface Refusal {
 }
 
 const INCOMPLETE = 'it declares no traffic, or it changes too many routes or costly regular expressions';
-const NO_BASELINE = 'the last accepted configuration could not be rendered';
 
 /** Refuses a configuration with which objects would lose routes, unless the operator has accepted its digest. */
 export class LossGuard {
@@ -28,19 +26,11 @@ export class LossGuard {
 
   /** Replaces the earlier digests. */
   accept(digests: readonly (string | undefined)[]): void {
-    this.#digests = digests.filter((digest) => digest !== undefined);
+    this.#digests = digests.filter((digest) => digest !== undefined).map(configPartOf);
   }
 
   accepts({ source }: SourcedConfig): boolean {
     return source !== undefined && this.#digests.length > 0 && this.#digests.includes(configDigest(source));
-  }
-
-  /** Renders the last accepted configuration for a comparison at start. If that fails, it closes the iteration. */
-  async baseline(iteration: Iteration | undefined, signal: AbortSignal): Promise<Iteration | undefined> {
-    if (iteration !== undefined && (await tryForComparison(iteration, signal))) return iteration;
-    await iteration?.close();
-    if (!signal.aborted) this.onUncompared(NO_BASELINE);
-    return undefined;
   }
 
   /** `next` runs the candidate. Never rejects. */

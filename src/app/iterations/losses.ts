@@ -1,8 +1,8 @@
 // What objects lose if one configuration replaces another (docs/guides/configure.md#a-change-that-loses-routes).
 import { setTimeout as delay } from 'node:timers/promises';
-import { newlyQuarantined } from '../../reconcile/newly-quarantined.js';
+import { newlyQuarantined, previouslyServed } from '../../reconcile/newly-quarantined.js';
 import { refKey, refLabel } from '../../render/protocol/keys.js';
-import type { ObjectRef } from '../../render/protocol/objects.js';
+import type { ObjectRef, QuarantineEntry } from '../../render/protocol/objects.js';
 import { NO_LOSSES, type RouteLoss, type RouteLosses } from '../../render/protocol/traffic.js';
 import type { Iteration } from './iteration.js';
 
@@ -35,8 +35,7 @@ export async function lossOf(
   onIncomplete: () => void,
 ): Promise<Loss | undefined> {
   const { losses, isComplete } = old === undefined ? NO_LOSSES : await lastingLosses(next, old, signal);
-  const before = old?.runtime.coordinator.quarantined ?? [];
-  const quarantined = newlyQuarantined(next.runtime.coordinator.quarantined, before);
+  const quarantined = await quarantineLosses(next, old);
   // The reason for a quarantine comes last, so that it replaces its symptoms.
   const losers = [
     ...losses.map(({ object, route, summary }) => ({ object, cause: `${route}: ${summary}` })),
@@ -45,6 +44,13 @@ export async function lossOf(
   if (losers.length > 0) return describe(losers, losses.length > 0, isComplete);
   if (!isComplete) onIncomplete();
   return undefined;
+}
+
+async function quarantineLosses(next: Iteration, old: Iteration | undefined): Promise<readonly QuarantineEntry[]> {
+  const added = newlyQuarantined(next.runtime.coordinator.quarantined, old?.runtime.coordinator.quarantined ?? []);
+  // Without a root, it is unknown what the proxies serve.
+  if (added.length === 0 || old?.runtime.host.rooted !== true) return added;
+  return previouslyServed(added, await old.runtime.host.request('servedObjects', null));
 }
 
 /** A tenant's change that only one of the two has rendered can look like a loss, so each is confirmed. */
@@ -62,7 +68,7 @@ async function lastingLosses(next: Iteration, old: Iteration, signal: AbortSigna
 async function compare(next: Iteration, old: Iteration): Promise<RouteLosses> {
   const served = await old.runtime.host.request('servedTraffic', null);
   if (served === null) return NO_LOSSES;
-  return (await next.runtime.host.request('routeLosses', served)) ?? { losses: [], isComplete: false };
+  return (await next.runtime.host.request('routeLosses', { served })) ?? { losses: [], isComplete: false };
 }
 
 /** Waits until the changes so far are rendered, unless that fails or takes longer than a render may. */

@@ -19,12 +19,15 @@ export type Cause = 'config' | 'blocked' | 'stalled' | 'objects' | 'checker';
 export interface Blocker {
   readonly cause: Cause;
   readonly message: string;
+  /** The API server does not answer, so no other configuration would get further. */
+  readonly isTemporary?: boolean;
 }
 
 export interface TrialOptions {
-  /** The trial passes as soon as it can answer reviews, without waiting for HAProxy or for the end of the cycle. */
-  readonly passesWithRoot: boolean;
-  /** No configuration is in use, so a failure does not end the trial: it may pass once the objects change. */
+  /**
+   * No configuration is in use. So a failure does not end the trial, which may pass once the objects change. And it passes as
+   * soon as it can answer reviews, without waiting for HAProxy or for the end of the cycle.
+   */
   readonly keepsTrying: boolean;
   readonly signal: AbortSignal;
   /** Called with the reason why the trial has not passed, and with undefined when that reason is gone. */
@@ -59,7 +62,7 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
       };
       signal.addEventListener('abort', () => resolve({ kind: 'superseded' }));
       if (signal.aborted) resolve({ kind: 'superseded' });
-      if (options.passesWithRoot)
+      if (keepsTrying)
         void host.waitForRoot(MAX_TIMER_MS, signal).then((rooted) => rooted && resolve({ kind: 'passed' }));
       iteration.onThreadLost = (reason, instance) =>
         refuse(instance === '' ? 'blocked' : 'objects', lostMessage(reason, instance));
@@ -80,24 +83,9 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
   }
 }
 
-/** Whether an iteration passes that only serves for a comparison. It is given up at once if it cannot start. */
-export async function tryForComparison(iteration: Iteration, signal: AbortSignal): Promise<boolean> {
-  const failed = new AbortController();
-  iteration.isOnTrial = true;
-  const end = await tryIteration(iteration, {
-    passesWithRoot: false,
-    keepsTrying: true,
-    signal: AbortSignal.any([signal, failed.signal]),
-    onBlocker: (problem) => {
-      if (problem !== undefined && problem.cause !== 'objects' && problem.cause !== 'stalled') failed.abort();
-    },
-  });
-  return end.kind === 'passed';
-}
-
-function unlisted({ cluster: { failures } }: Iteration): Blocker | undefined {
+function unlisted({ cluster: { failures, refusesWatch } }: Iteration): Blocker | undefined {
   const message = `its watched resources could not be listed: ${failures.join('; ')}`;
-  return failures.length === 0 ? undefined : { cause: 'blocked', message };
+  return failures.length === 0 ? undefined : { cause: 'blocked', message, isTemporary: refusesWatch !== true };
 }
 
 /** A cold render has no timeout. Report an endless template, which also lets a correction abort the trial. */

@@ -47,6 +47,10 @@ export class KubeCluster implements Cluster {
     return [...unfollowed, ...this.#readErrors.values()];
   }
 
+  get refusesWatch(): boolean {
+    return this.#reflectors.some(({ isRefused }) => isRefused);
+  }
+
   get absent(): readonly string[] {
     return this.#reflectors.filter(({ isAbsent }) => isAbsent).map(({ target }) => target.alias);
   }

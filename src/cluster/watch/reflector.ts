@@ -70,7 +70,7 @@ export class Reflector {
   #failures = 0;
   #problem: string | undefined;
   #fix: string | undefined;
-  #wasForbidden = false;
+  #error: unknown;
   #listed = false;
   #absence: Absence | undefined;
   #target: ListTarget;
@@ -127,7 +127,12 @@ export class Reflector {
 
   /** Whether `problem` is a 403. */
   get lacksPermission(): boolean {
-    return this.#problem !== undefined && this.#wasForbidden;
+    return this.#problem !== undefined && hasStatus(this.#error, 403);
+  }
+
+  /** Whether `problem` is an answer about this resource, and no outage. A broken conversion webhook gives a 500. */
+  get isRefused(): boolean {
+    return this.#problem !== undefined && [400, 403, 404, 405, 500].some((status) => hasStatus(this.#error, status));
   }
 
   start(): void {
@@ -352,7 +357,7 @@ export class Reflector {
     if (isGone) this.#version = undefined;
     this.#failures++;
     this.#problem = messageOf(error);
-    this.#wasForbidden = hasStatus(error, 403);
+    this.#error = error;
     const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
     const advice = this.#advice(error);
     this.#fix = advice.fix;

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { manifests } from '../../cli/run-cli.js';
 import { ingress } from '../../support/objects.js';
@@ -120,11 +119,31 @@ describe('a changed configuration is not refused at start', () => {
   it('for a step that outlasts render.timeout, but a correction replaces it', async () => {
     await restartAfter(() => configure({ line: '<% for (;;); %>', spec: { render: { timeout: '1s' } } }));
     await server.log.wait(({ msg }) => msg === 'the first full render takes longer than render.timeout');
-    // Long enough for the trial to notice the stall.
-    await delay(3_000);
+    // The last accepted configuration publishes once the trial has noticed the stall.
+    store('zoo');
+    await until(() => published() === '#good:web\nzoo\n');
     configure({ word: 'new' });
+    await until(() => published() === '#new:web\nzoo\n');
+    expect(server.log.lines.map(({ msg }) => msg)).not.toContain('the RenderConfig was not activated');
+  });
+
+  it('and the last accepted one, which starts first, publishes nothing before it', async () => {
+    await restartAfter(() => {
+      store('zoo');
+      configure({ word: 'new' });
+    });
+    await until(() => published() === '#new:web\nzoo\n');
+    await server.log.wait(({ msg }) => msg === 'published');
+    const steps = ['the last accepted RenderConfig is in use', 'the RenderConfig is in use', 'published'];
+    expect(server.log.lines.map(({ msg }) => msg).filter((msg) => steps.includes(String(msg)))).toEqual(steps);
+  });
+
+  it('for a broken object that the last accepted one has not served', async () => {
+    const skipsBad = '<% if (!item.spec.isBad) { %><%= item.metadata.name %>\n<% } %>';
+    configure({ line: skipsBad });
+    store('broken', { isBad: true });
+    await restartAfter(() => configure({ word: 'new' }));
     await until(() => published() === '#new:web\n');
-    expect(server.log.lines.map(({ msg }) => msg)).not.toContain('the last accepted RenderConfig is in use');
   });
 
   it('for an object that a tenant has stored meanwhile', async () => {

@@ -68,9 +68,14 @@ it('tells of objects that can not be listed until they are, not of many that tak
     await pass(60_000);
     expect(told).toEqual([]);
     cluster.failures.push('secrets not listed yet: 403');
+    cluster.refusesWatch = true;
     await pass(5_000);
     expect(told).toEqual([
-      { cause: 'blocked', message: 'its watched resources could not be listed: secrets not listed yet: 403' },
+      {
+        cause: 'blocked',
+        message: 'its watched resources could not be listed: secrets not listed yet: 403',
+        isTemporary: false,
+      },
     ]);
     sync();
     await pass(0);
