@@ -17,6 +17,8 @@ const BURST = 1_000;
 const PREVIEWS = 500;
 /** Reconcile accepts the writes of the previous burst meanwhile. */
 const PAUSE_MS = 10_000;
+/** The API server queues this user's writes. It never queues those of the kubeconfig's own group, system:masters. */
+const DEPLOYER = 'deployer';
 
 interface Burst {
   readonly name: string;
@@ -40,8 +42,13 @@ export async function clientRows(names: readonly string[]): Promise<readonly Row
     const { kubeconfig } = cluster.plane;
     const install: Burst['apply'] = (burst) =>
       run(helm, ['install', burst.name, chartOf(burst), '--kubeconfig', kubeconfig]);
+    const installAsDeployer: Burst['apply'] = (burst) =>
+      run(helm, ['install', burst.name, chartOf(burst), '--kubeconfig', kubeconfig, '--kube-as-user', DEPLOYER]);
+    const binding = ['clusterrolebinding', DEPLOYER, '--clusterrole=cluster-admin', `--user=${DEPLOYER}`];
+    cluster.plane.mustKubectl(['create', ...binding]);
     const bursts: readonly Burst[] = [
       { name: 'helm', ingresses: sites('helm'), apply: install },
+      { name: 'helm-user', ingresses: sites('helm-user'), apply: installAsDeployer },
       { name: 'flux', ingresses: sites('flux'), apply: (burst) => run('flux-apply', [kubeconfig], manifestsOf(burst)) },
       { name: 'namespaces', ingresses: previews.flatMap((objects) => objects.slice(0, 1)), apply: install },
     ];

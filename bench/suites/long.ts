@@ -20,7 +20,7 @@ const LOAD_ROWS = [
   'load-dry-runs-to-writes',
 ];
 
-const CLIENT_ROWS = ['helm', 'flux', 'namespaces'].flatMap((burst) =>
+const CLIENT_ROWS = ['helm', 'helm-user', 'flux', 'namespaces'].flatMap((burst) =>
   ['lost', 'other-failed', 'other-to-idle'].map((figure) => `clients-${burst}-${figure}`),
 );
 

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
+import { REVIEW_TIMEOUT_SECONDS } from '../../src/install/webhook.js';
 import type { Assets } from '../../test/e2e/setup/assets.js';
 import { type ControlPlane, startControlPlane } from '../../test/e2e/setup/control-plane.js';
 import { type Haproxy, startHaproxy } from '../../test/support/haproxy.js';
@@ -134,6 +135,7 @@ function webhookFor({ port, ca }: Server): Manifest {
         admissionReviewVersions: ['v1'],
         sideEffects: 'NoneOnDryRun',
         clientConfig,
+        timeoutSeconds: REVIEW_TIMEOUT_SECONDS,
         rules: [rule, gatewayRule],
       },
     ],

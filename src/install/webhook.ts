@@ -28,6 +28,9 @@ export const RENDER_CONFIGS: WebhookMatch = {
   ],
 };
 
+/** For a write that fails without a review. DigitalOcean does not upgrade a cluster that has a webhook with 30. */
+export const REVIEW_TIMEOUT_SECONDS = 29;
+
 export const PROBE: WebhookMatch = {
   rules: [
     {
@@ -46,13 +49,14 @@ export const PROBE: WebhookMatch = {
  * fields. So a first install blocks nothing, and applying this again neither disarms them nor causes a field conflict.
  */
 export function webhook(_config: RenderConfig, { namespace, fullname, values }: InstallOptions): Manifest[] {
+  const { timeoutSeconds } = values.admission;
   const entry = (name: string, failurePolicy: string, matchExpressions: readonly object[]): object => ({
     name,
     admissionReviewVersions: ['v1'],
     clientConfig: { service: { namespace, name: NAME, path: '/validate', port: 443 } },
     // A denial is recorded as an Event.
     sideEffects: 'NoneOnDryRun',
-    timeoutSeconds: values.admission.timeoutSeconds,
+    timeoutSeconds: timeoutSeconds === 'auto' ? autoTimeout(name, failurePolicy) : timeoutSeconds,
     failurePolicy,
     matchPolicy: 'Equivalent',
     namespaceSelector: { matchExpressions },
@@ -86,6 +90,14 @@ export function webhook(_config: RenderConfig, { namespace, fullname, values }: 
       ],
     },
   ];
+}
+
+/**
+ * In a burst, a review can wait for most of 10 seconds before it reaches a server, and clients do not retry a timeout. A write
+ * that is admitted without a review must not wait that long during an outage.
+ */
+function autoTimeout(name: string, failurePolicy: string): number {
+  return failurePolicy === 'Fail' && name !== PROBE_WEBHOOK_NAME ? REVIEW_TIMEOUT_SECONDS : 10;
 }
 
 function namespaces(operator: 'In' | 'NotIn', names: readonly string[]): object[] {

@@ -22,7 +22,10 @@ namespaceSelector:
     {{- end }}
 {{- end }}
 {{- $namespace := .Release.Namespace }}
-{{- $timeout := .Values.admission.timeoutSeconds }}
+{{- /* It follows autoTimeout in src/install/webhook.ts. */}}
+{{- $isAuto := eq (toString .Values.admission.timeoutSeconds) "auto" }}
+{{- $timeout := $isAuto | ternary 10 .Values.admission.timeoutSeconds }}
+{{- $timeouts := dict "Ignore" $timeout "Fail" ($isAuto | ternary 29 $timeout) }}
 {{- $exempt := list (include "rendergate.publishedNamespace" .) "kube-system" }}
 {{- $own := dict "namespace" $namespace "timeout" $timeout "operator" "In" "names" (list $namespace) }}
 {{- $others := dict "namespace" $namespace "timeout" $timeout "operator" "NotIn" "names" (prepend $exempt $namespace) }}
@@ -48,14 +51,14 @@ metadata:
 webhooks:
   - name: validate.rendergate.dev
     failurePolicy: Fail
-    {{- include "rendergate.webhook" $others | nindent 4 }}
+    {{- include "rendergate.webhook" (set $others "timeout" $timeouts.Fail) | nindent 4 }}
   - name: renderconfigs.rendergate.dev
     failurePolicy: Ignore
     {{- include "rendergate.webhook" $own | nindent 4 }}
     {{- .Install.webhooks.renderConfigs | nindent 4 }}
   - name: dependencies.rendergate.dev
     failurePolicy: {{ .Values.admission.dependencyFailurePolicy }}
-    {{- include "rendergate.webhook" $others | nindent 4 }}
+    {{- include "rendergate.webhook" (set $others "timeout" (get $timeouts .Values.admission.dependencyFailurePolicy)) | nindent 4 }}
   - name: best-effort.rendergate.dev
     failurePolicy: Ignore
     {{- include "rendergate.webhook" $ownAndOthers | nindent 4 }}
