@@ -78,8 +78,9 @@ admission:
   mode: enforce
   # `Fail` blocks Service and TLS Secret writes while rendergate is down.
   dependencyFailurePolicy: Ignore
-  # How long the API server waits for a review. See slow reviews (docs/concepts/checks.md#slow-reviews).
-  timeoutSeconds: 10
+  # How long the API server waits for a review (docs/concepts/admission.md#the-webhooks-timeout). `auto` is 29 for a
+  # write that fails without a review, and 10 for any other.
+  timeoutSeconds: auto
 
 # Settings (docs/reference/settings.md) of the shipped templates. By default a Gateway can request any address,
 # and label and annotate its Service; `gateway.staticAddresses` and `gateway.infrastructureKeys` limit that,
@@ -114,9 +115,13 @@ routeReports:
 # RBAC subjects that get the read-only roles for operators (docs/guides/status.md#permissions).
 operators: []
 
-# Makes `helm upgrade` check the new settings with the new image (docs/guides/upgrade.md#the-upgrade-check) first.
+# Makes `helm upgrade` check the new values with the new image (docs/guides/upgrade.md#the-upgrade-check) first.
 # `rendergate manifests` ignores it.
 upgradeCheck: true
+
+# Gives Argo CD the upgrade check as a PreSync hook (docs/guides/install-gitops.md#argo-cd). Helm and `rendergate
+# manifests` ignore it.
+preSyncCheck: false
 
 server:
   # The number of Pods.

@@ -2293,7 +2293,7 @@ webhooks:
         path: /validate
         port: 443
     sideEffects: NoneOnDryRun
-    timeoutSeconds: 10
+    timeoutSeconds: 29
     failurePolicy: Fail
     matchPolicy: Equivalent
     namespaceSelector:

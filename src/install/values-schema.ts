@@ -183,11 +183,11 @@ export const valuesSchema = z.strictObject({
       .meta({ default: 'Ignore' })
       .describe('`Fail` blocks Service and TLS Secret writes while rendergate is down.'),
     timeoutSeconds: z
-      .int()
-      .min(3)
-      .max(30)
-      .default(10)
-      .describe('How long the API server waits for a review. See [slow reviews](../concepts/checks.md#slow-reviews).'),
+      .union([z.literal('auto'), z.int().min(3).max(30)], 'must be auto, or a number from 3 to 30')
+      .default('auto')
+      .describe(
+        'How long the API server [waits for a review](../concepts/admission.md#the-webhooks-timeout). `auto` is 29 for a write that fails without a review, and 10 for any other.',
+      ),
   }),
   extraContext: mapping.describe(
     '[Settings](settings.md) of the shipped templates. By default a Gateway can request any address, and label and annotate its Service; `gateway.staticAddresses` and `gateway.infrastructureKeys` limit that, unless they are empty lists.',
@@ -214,7 +214,10 @@ export const valuesSchema = z.strictObject({
     ),
   acceptLoss: z
     .string()
-    .regex(/^(sha256-[0-9a-f]{16})?$/, 'must be the digest that rendergate status or rendergate diff prints')
+    .regex(
+      /^(sha256-[0-9a-f]{16}(\.[0-9a-f]{16})?)?$/,
+      'must be the digest that rendergate status or rendergate diff prints',
+    )
     .default('')
     .describe(
       'The digest of a configuration that may come into use [although objects lose routes](../guides/configure.md#a-change-that-loses-routes). It has no effect on any other.',
@@ -259,7 +262,13 @@ export const valuesSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      'Makes `helm upgrade` [check the new settings with the new image](../guides/upgrade.md#the-upgrade-check) first. `rendergate manifests` ignores it.',
+      'Makes `helm upgrade` [check the new values with the new image](../guides/upgrade.md#the-upgrade-check) first. `rendergate manifests` ignores it.',
+    ),
+  preSyncCheck: z
+    .boolean()
+    .default(false)
+    .describe(
+      'Gives Argo CD the upgrade check as a [PreSync hook](../guides/install-gitops.md#argo-cd). Helm and `rendergate manifests` ignore it.',
     ),
   server: z.strictObject({
     replicas,

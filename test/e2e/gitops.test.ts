@@ -115,7 +115,11 @@ scenario('helm template | kubectl apply --server-side', (step) => {
 
   step('has an upgrade check only for an installed ConfigMap that does not skip checks', async (cluster) => {
     const check = (...flags: string[]): Promise<string[]> => hooks(cluster, 'pre-upgrade', ...flags);
-    expect(await check()).toEqual(['ConfigMap/rendergate-upgrade-check', 'Pod/rendergate-upgrade-check']);
+    expect(await check()).toEqual([
+      'ConfigMap/rendergate-upgrade-check',
+      'Pod/rendergate-upgrade-check',
+      'Pod/rendergate-upgrade-objects',
+    ]);
     expect(await check('--set=renderConfig=haproxy')).toEqual([]);
     expect(await check('--namespace=other')).toEqual([]);
 

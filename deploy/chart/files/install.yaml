@@ -24,7 +24,7 @@ fallbacks:
     namespaceSelector: {}
     listenerSets: auto
   admission:
-    timeoutSeconds: 10
+    timeoutSeconds: auto
   extraContext: {}
   config: {}
   acceptLoss: ""
@@ -35,6 +35,7 @@ fallbacks:
     enabled: true
   operators: []
   upgradeCheck: true
+  preSyncCheck: false
   server:
     resources: {}
     podAnnotations: {}
@@ -166,6 +167,7 @@ valueLevels:
       - renderConfig
       - routeReports
       - upgradeCheck
+      - preSyncCheck
       - certManager
       - networkPolicy
       - serviceMonitor

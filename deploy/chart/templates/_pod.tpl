@@ -222,15 +222,34 @@ kind: Pod
 metadata:
   {{- include "rendergate.metadata" (dict "root" .root "name" .name "component" "test" "labels" $server.podLabels) | nindent 2 }}
   annotations:
-    helm.sh/hook: {{ .hook }}
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: {{ .logs }}
+    {{- include "rendergate.hookAnnotations" . | nindent 4 }}
     {{- with $server.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
   restartPolicy: Never
-  {{- include "rendergate.podSettings" (dict "root" .root "name" "rendergate" "component" "server") | nindent 2 }}
+  {{- $account := eq .hook "PreSync" | ternary "rendergate-upgrade-check" "rendergate" }}
+  {{- include "rendergate.podSettings" (dict "root" .root "name" $account "component" "server") | nindent 2 }}
+{{- end }}
+
+{{/* Takes hook, which is Helm's event or Argo CD's PreSync, and optionally weight and logs. */}}
+{{- define "rendergate.hookAnnotations" -}}
+{{- if eq .hook "PreSync" -}}
+argocd.argoproj.io/hook: PreSync
+argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded
+{{- with .weight }}
+argocd.argoproj.io/sync-wave: {{ quote . }}
+{{- end }}
+{{- else -}}
+helm.sh/hook: {{ .hook }}
+helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+{{- with .weight }}
+helm.sh/hook-weight: {{ quote . }}
+{{- end }}
+{{- with .logs }}
+helm.sh/hook-output-log-policy: {{ . }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* A hook that checks the RenderConfig in a ConfigMap with the release's image. Takes root, name, hook and configMap. */}}

@@ -49,3 +49,10 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote .name
 subjects:
   - { kind: ServiceAccount, name: {{ .account }}, namespace: {{ quote .root.Release.Namespace }} }
 {{- end }}
+
+{{/* Takes the root. A further subject of the servers' bindings, because the PreSync hook reads what they read. */}}
+{{- define "rendergate.preSyncSubject" -}}
+{{- if include "rendergate.hasPreSyncCheck" . }}
+  - { kind: ServiceAccount, name: rendergate-upgrade-check, namespace: {{ quote .Release.Namespace }} }
+{{- end }}
+{{- end }}

@@ -6,15 +6,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-gateways") | nindent 2 }}
-{{- with and $spec.extraContext.controller (include "rendergate.gatewayClassName" .) }}
+{{- with include "rendergate.gatewayClass" . }}
 ---
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata:
-  name: {{ quote . }}
-  labels:
-    {{- include "rendergate.fixedLabels" $ | nindent 4 }}
-spec:
-  controllerName: {{ quote $spec.extraContext.controller }}
+{{ . }}
 {{- end }}
 {{- end }}

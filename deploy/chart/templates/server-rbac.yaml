@@ -37,6 +37,7 @@ metadata:
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $fullname }} }
 subjects:
   - { kind: ServiceAccount, name: rendergate, namespace: {{ quote $own }} }
+{{- include "rendergate.preSyncSubject" . }}
 {{- range $namespace := omit $rules "*" | keys | concat (list $own $published) | uniq | sortAlpha }}
 {{- $name := has $namespace (list $own $published) | ternary "rendergate" $fullname }}
 ---
@@ -63,4 +64,5 @@ rules:
   {{- end }}
 ---
 {{ include "rendergate.roleBinding" (dict "root" $ "name" $name "namespace" $namespace "account" "rendergate") }}
+{{- include "rendergate.preSyncSubject" $ }}
 {{- end }}

@@ -5,29 +5,39 @@ old image. The lookup finds nothing without a cluster, or if a failed install di
 */}}
 {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "rendergate-config" }}
 {{- $isSkipped := eq (dig "metadata" "annotations" "rendergate.dev/skip-check" "" $installed) "true" }}
-{{- if and .Values.upgradeCheck $installed (not $isSkipped) (not .Values.renderConfig) }}
+{{- $isPreSync := include "rendergate.hasPreSyncCheck" . }}
+{{- if and .Values.upgradeCheck (or $installed $isPreSync) (not $isSkipped) (not .Values.renderConfig) }}
 {{- $name := "rendergate-upgrade-check" }}
+{{- $hook := empty $isPreSync | ternary "pre-upgrade" "PreSync" }}
+{{- if $isPreSync }}
+{{- /* Argo CD runs the hook at the first sync too, when the servers' account does not exist. This one has no permission then. */}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "rendergate.metadata" (dict "root" . "name" $name "component" "test") | nindent 2 }}
+  annotations:
+    {{- include "rendergate.hookAnnotations" (dict "hook" $hook "weight" "-1") | nindent 4 }}
+automountServiceAccountToken: false
+---
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "rendergate.metadata" (dict "root" . "name" $name "component" "test") | nindent 2 }}
   annotations:
-    helm.sh/hook: pre-upgrade
-    helm.sh/hook-weight: "-1"
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- include "rendergate.hookAnnotations" (dict "hook" $hook "weight" "-1") | nindent 4 }}
 data:
   {{- include "rendergate.configData" . | nindent 2 }}
+  {{- $objects := list (include "rendergate.ingressClass" .) (include "rendergate.gatewayClass" .) (include "rendergate.sharedGateway" .) }}
+  objects.yaml: {{ compact $objects | join "\n---\n" | quote }}
 ---
-{{ include "rendergate.checkPod" (dict "root" . "name" $name "hook" "pre-upgrade" "configMap" $name) }}
+{{ include "rendergate.checkPod" (dict "root" . "name" $name "hook" $hook "configMap" $name) }}
 {{- /*
-Names the routes whose annotations the new image begins to apply. It has a Pod of its own, because Helm is to print only its log.
-A policy may keep it from the API server, which must not prevent the upgrade.
+Checks the cluster's objects: which would lose routes, and whose annotations the new image begins to apply. It has a Pod of its
+own, because Helm is to print only its log. A policy may keep it from the API server, which must not prevent the upgrade.
 */}}
-{{- $apis := .Capabilities.APIVersions }}
-{{- $hasRoutes := or ($apis.Has "gateway.networking.k8s.io/v1/HTTPRoute") ($apis.Has "gateway.networking.k8s.io/v1/GRPCRoute") }}
-{{- if and $hasRoutes (include "rendergate.hasProxy" .) }}
 ---
-{{ include "rendergate.hookPod" (dict "root" . "name" "rendergate-upgrade-objects" "hook" "pre-upgrade" "logs" "hook-succeeded,hook-failed") }}
+{{ include "rendergate.hookPod" (dict "root" . "name" "rendergate-upgrade-objects" "hook" $hook "logs" "hook-succeeded,hook-failed") }}
   {{- $program := include "rendergate.checkerProgram" . | fromYaml }}
   {{- $socket := include "rendergate.checkerSocket" . }}
   initContainers:
@@ -51,10 +61,13 @@ A policy may keep it from the API server, which must not prevent the upgrade.
         - {{ quote .Release.Namespace }}
         - --checker-socket
         - {{ $socket }}
+        - --chart-objects
+        - /etc/rendergate-chart/objects.yaml
         - --best-effort
       terminationMessagePolicy: FallbackToLogsOnError
       volumeMounts:
         - { name: config, mountPath: /etc/rendergate, readOnly: true }
+        - { name: objects, mountPath: /etc/rendergate-chart, readOnly: true }
         - { name: tmp, mountPath: /tmp }
         - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
         - { name: checker-socket, mountPath: {{ dir $socket }}, readOnly: true }
@@ -63,10 +76,13 @@ A policy may keep it from the API server, which must not prevent the upgrade.
       configMap:
         name: {{ $name }}
         items: [{ key: rendergate.yaml, path: rendergate.yaml }]
+    - name: objects
+      configMap:
+        name: {{ $name }}
+        items: [{ key: objects.yaml, path: objects.yaml }]
     - { name: tmp, emptyDir: { medium: Memory } }
     {{- include "rendergate.tokenVolume" . | nindent 4 }}
     - { name: checker-socket, emptyDir: { medium: Memory } }
     - { name: checker-tmp, emptyDir: { medium: Memory } }
     {{- include "rendergate.items" (list $program.volumes 4) }}
-{{- end }}
 {{- end }}

@@ -17,7 +17,14 @@ export function addUpgradeCheckCommand(root: Command): void {
     )
     .option('--from <version>', "the running release (default: that in the install's route reports)", validVersion)
     .option('--checker-socket <path>', 'run the checks through `rendergate checker` on this Unix socket')
-    .option('--best-effort', 'only warn about what cannot be read, instead of exiting with 2');
+    .option(
+      '--chart-objects <file>',
+      'also exit with 1 if objects would lose routes with --config, and with the classes and the Gateway in this file',
+    )
+    .option(
+      '--best-effort',
+      'only warn about what cannot be read or takes over four minutes, instead of exiting with 2',
+    );
   withClusterByDefault(command);
   withInstall(withKube(command, ['resources', 'gateway', 'gatewayClass']))
     .addHelpText('after', EXAMPLES)

@@ -22,6 +22,8 @@ const HOLDS = {
   accepted: 'no. Objects would lose routes, and that loss is accepted.',
   unknown: 'unknown, because not everything was compared.',
 } as const;
+const HELD_BY_CHECK =
+  'yes. Objects would lose routes. The values change a class or the Gateway, which only the upgrade check can stop.';
 
 /** Only `lines` may contain text from manifests. */
 interface Section {
@@ -107,7 +109,11 @@ function sectionsOf(report: FullReport, maxLines: number): readonly Section[] {
   if (reload.action === 'reload') sections.push({ title: 'Reload', summary: 'yes.', lines: [reload.reason] });
   else if (controller !== 'other') sections.push({ title: 'Reload', summary: `no. ${reload.reason}`, lines: [] });
   if (hold !== undefined)
-    sections.push({ title: 'Hold', summary: HOLDS[hold.state], lines: holdLines(hold, maxLines) });
+    sections.push({
+      title: 'Hold',
+      summary: hold.objects === undefined ? HOLDS[hold.state] : HELD_BY_CHECK,
+      lines: holdLines(hold, maxLines),
+    });
   if (findings !== undefined) {
     const { types, digest, isAccepted } = findings;
     const hint = `To accept these findings, add the label accept-traffic:${digest}, or pass its digest to --accept.`;

@@ -23,6 +23,8 @@ export interface Hold {
   /** `accepted`: objects would lose routes, and `acceptLoss` is already set. `unknown`: the report says why. */
   readonly state: 'none' | 'held' | 'accepted' | 'unknown';
   readonly losses: readonly { readonly object: string; readonly cause: string }[];
+  /** The chart's objects that change or go, if the state is `held`. No server can hold those, only the upgrade check. */
+  readonly objects?: readonly string[];
   /** The digest of the configuration, not of the findings. Null if it cannot be known. */
   readonly acceptLoss: string | null;
   /** How to accept the losses. Set if the state is `held`. */

@@ -11,25 +11,46 @@ import { withEngine } from '../offline/with-engine.js';
 import { leaderVersion } from '../version.js';
 import { type AffectedObject, affectedObjects } from './affected-objects.js';
 import { type AnnotationChange, changesSince } from './changes.js';
+import { checkLostRoutes } from './lost-routes.js';
 
 export interface UpgradeCheckOptions extends InputOptions, KubeOptions {
   readonly from?: string | undefined;
-  readonly installNamespace?: string | undefined;
+  readonly installNamespace?: string;
   readonly checkerSocket?: string | undefined;
+  readonly chartObjects?: string | undefined;
   readonly bestEffort?: boolean | undefined;
 }
 
+/** Helm waits five minutes for a hook by default, and a check that is slow must not fail the upgrade. */
+const BEST_EFFORT_MS = 240_000;
+
 export async function checkUpgrade(options: UpgradeCheckOptions): Promise<void> {
-  try {
-    process.exitCode = await check(options);
-  } catch (error) {
-    if (options.bestEffort !== true) throw error;
-    warn(`the objects were not checked: ${messageOf(error)}`);
-  }
+  const { chartObjects, bestEffort = false } = options;
+  if (chartObjects !== undefined && !readsCluster(options))
+    throw new UsageError('--chart-objects compares with a running install; pass --kube instead of --resources');
+  const deadline = bestEffort ? setTimeout(giveUp, BEST_EFFORT_MS) : undefined;
+  const run = async (subject: string, check: () => Promise<number>): Promise<void> => {
+    try {
+      const code = await check();
+      if (code === 1 || (code === 2 && !bestEffort && process.exitCode !== 1)) process.exitCode = code;
+    } catch (error) {
+      if (!bestEffort) throw error;
+      warn(`${subject} were not checked: ${messageOf(error)}`);
+    }
+  };
+  await run('the objects', () => checkAnnotations(options));
+  // Helm shows the end of the log, so the losses come last.
+  if (chartObjects !== undefined) await run('the routes', () => checkLostRoutes(options, chartObjects));
+  clearTimeout(deadline);
+}
+
+function giveUp(): void {
+  warn(`the check was given up after ${BEST_EFFORT_MS / 1000} seconds`);
+  process.exit();
 }
 
 /** Returns the exit code. */
-async function check(options: UpgradeCheckOptions): Promise<number> {
+async function checkAnnotations(options: UpgradeCheckOptions): Promise<number> {
   const running = options.from ?? (await runningRelease(options));
   const changes = changesSince(running);
   if (changes.length === 0) {
@@ -44,7 +65,7 @@ async function check(options: UpgradeCheckOptions): Promise<number> {
   if (!isComplete) warn('the check is incomplete, because some objects could not be read');
 
   if (affected.some(fails)) return 1;
-  return isComplete || options.bestEffort === true ? 0 : 2;
+  return isComplete ? 0 : 2;
 }
 
 /** It runs the checker, because only HAProxy refuses some values, such as those of timeouts. */
@@ -53,12 +74,14 @@ async function findAffected(
   changes: readonly AnnotationChange[],
 ): Promise<WorkResult<readonly AffectedObject[]>> {
   const { config, assumedUrls } = await assumeKeys(loadCommandConfig(options.config));
-  return withObjects(options, config, (cluster) =>
-    withEngine({ ...options, config, cluster, assumedUrls, muted: ['object quarantined'] }, (engine) => {
+  const watches = config.watchedResources.filter(({ kind }) => changes.some(({ kinds }) => kinds.includes(kind)));
+  return withObjects(options, config, async (cluster) => {
+    if (watches.every(({ alias }) => cluster.objectsOf(alias).length === 0)) return [];
+    return withEngine({ ...options, config, cluster, assumedUrls, muted: ['object quarantined'] }, (engine) => {
       if (engine.problem !== undefined) throw new UsageError(`cannot check the objects: ${engine.problem}`);
       return affectedObjects(engine, changes);
-    }),
-  );
+    });
+  });
 }
 
 /** Undefined without route reports. A cluster that cannot be read fails the next step. */

@@ -79,6 +79,29 @@ describe('with manifests', () => {
     });
   });
 
+  it('applies the deletion of a class, which an earlier acceptance does not cover', async () => {
+    const served = { ingressClass: { name: 'haproxy' } };
+    const { hold: earlier } = await report(
+      ...resources,
+      '--old-values',
+      file({}),
+      '--values',
+      file({ logLevel: 'debug' }),
+    );
+    const without = { ingressClass: { create: false }, acceptLoss: earlier.acceptLoss };
+    const { code, hold } = await report(...resources, '--old-values', file(served), '--values', file(without));
+    expect(code).toBe(1);
+    expect(hold).toMatchObject({
+      state: 'held',
+      objects: ['IngressClass haproxy'],
+      losses: [{ object: 'ingresses shop/shop', cause: 'shop.example.com/: now 404' }],
+      acceptLoss: expect.stringContaining(`${earlier.acceptLoss}.`),
+    });
+
+    const accepted = file({ ...without, acceptLoss: hold.acceptLoss });
+    expect(await report(...resources, '--old-values', file(served), '--values', accepted)).toMatchObject({ code: 0 });
+  });
+
   it('reports a configuration that HAProxy refuses', async () => {
     const refused = renderConfig({ extraContext: { defaults: { balance: 'nonsense' } } });
     const { code, stdout } = await rendergate(['diff', ...resources, '--config', file(refused), '--output=markdown']);

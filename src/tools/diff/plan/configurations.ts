@@ -37,10 +37,19 @@ interface InstallInput {
   readonly fullname: string | undefined;
   /** The default of `fullname`. */
   readonly currentFullname?: string | undefined;
+  /** Decides the values that depend on the cluster. */
+  readonly resolveAuto?: ((values: Values, fullname: string) => Values) | undefined;
 }
 
 const annotate = (digest: string): string =>
   `add the annotation ${ACCEPT_LOSS_ANNOTATION}: ${digest} to the RenderConfig`;
+
+const setValue = (digest: string): string => `set the chart value acceptLoss to ${digest}`;
+
+/** As the chart's upgrade check has it, beside the objects that Helm has rendered. */
+export function fromChart(path: string, installed: readonly Manifest[]): GivenConfiguration {
+  return { ...fromFile(path), acceptStep: setValue, installed };
+}
 
 /** As `serve --config` reads it. */
 export function fromFile(path: string): GivenConfiguration {
@@ -63,11 +72,12 @@ export function fromInstall(input: InstallInput): GivenConfiguration {
     );
   const [stored = {}] = configMap(config, options);
   const { source = { kind: 'shipped' } } = loadConfigMap({ ...stored }, CONFIG_FOLDER);
-  const objects = installation(config, options).flatMap((section) => section.objects);
+  const values = input.resolveAuto?.(options.values, options.fullname) ?? options.values;
+  const objects = installation(config, { ...options, values }).flatMap((section) => section.objects);
   return {
     config,
     source,
-    acceptStep: (digest) => `set the chart value acceptLoss to ${digest}`,
+    acceptStep: setValue,
     // Helm takes no --config.
     digestDoubt: input.config === SHIPPED_CONFIG ? helmDoubt(options.values) : undefined,
     installed: objects.filter(({ kind, metadata }) => kind !== 'ConfigMap' || metadata.name !== CONFIG_MAP),

@@ -11,7 +11,13 @@ import type { Rendered } from './renders.js';
 
 const SUBJECT = 'the configuration';
 /** The install's objects that decide which requests reach the proxies, and which objects they serve. */
-const TRAFFIC_KINDS: ReadonlySet<string> = new Set(['IngressClass', 'GatewayClass', 'Service', 'NetworkPolicy']);
+const TRAFFIC_KINDS: ReadonlySet<string> = new Set([
+  'IngressClass',
+  'GatewayClass',
+  'Gateway',
+  'Service',
+  'NetworkPolicy',
+]);
 
 export function coverageOf({ old, next, edits }: PlanInputs, rendered: Rendered, isUnchanged: boolean): Coverage {
   const settings = changedPaths(old.config.extraContext, next.config.extraContext);
@@ -32,7 +38,9 @@ export function coverageOf({ old, next, edits }: PlanInputs, rendered: Rendered,
     });
 
   for (const edit of edits) {
-    if (TRAFFIC_KINDS.has(edit.kind))
+    const isEvaluated = edit.applied !== undefined && blindness === undefined;
+    if (isEvaluated) otherChanges.push(editEntry(edit, 'the values change it, and its effects on routes are listed'));
+    else if (TRAFFIC_KINDS.has(edit.kind))
       unseen.push(editEntry(edit, 'the values change it, and the effect was not evaluated'));
     else otherChanges.push(editEntry(edit, 'the values change it'));
   }

@@ -1,15 +1,18 @@
 // Predicts the servers' decision (docs/guides/configure.md#a-change-that-loses-routes).
-import { acceptedDigestIn, acceptedDigestOf, configDigest } from '../../../app/accepted/config-digest.js';
+import { acceptedDigestIn, acceptedDigestOf, lossDigest } from '../../../app/accepted/config-digest.js';
 import { refLabel } from '../../../render/protocol/keys.js';
 import type { Hold } from '../report.js';
-import type { PlanInputs } from './inputs.js';
+import { type PlanInputs, rendersAlike } from './inputs.js';
 import type { Rendered } from './renders.js';
 
-export function holdOf({ next, live, gaps }: PlanInputs, rendered: Rendered, isUnchanged: boolean): Hold {
+export function holdOf(inputs: PlanInputs, rendered: Rendered): Hold {
+  const { next, live, gaps } = inputs;
   const { source, digestDoubt } = next;
-  const digest = configDigest(source);
+  // A new object takes routes only together with a new configuration.
+  const edits = inputs.edits.filter(({ applied, operation }) => applied !== undefined && operation !== 'CREATE');
+  const digest = lossDigest(source, Object.fromEntries(edits.map(({ subject, after = null }) => [subject, after])));
   const acceptLoss = digestDoubt === undefined ? digest : null;
-  if (isUnchanged) return { state: 'none', losses: [], acceptLoss };
+  if (rendersAlike(inputs)) return { state: 'none', losses: [], acceptLoss };
   if (rendered.kind === 'refused') return { state: 'unknown', losses: [], acceptLoss };
 
   const losses = [
@@ -27,6 +30,7 @@ export function holdOf({ next, live, gaps }: PlanInputs, rendered: Rendered, isU
   const step =
     digestDoubt === undefined
       ? next.acceptStep(digest)
-      : `apply the change, and take the digest from rendergate status. It cannot be known before: ${digestDoubt}`;
-  return { state: 'held', losses, acceptLoss, advice: `If that is intended, ${step}` };
+      : `apply the change, and take the digest from the upgrade check or from rendergate status. It cannot be known before: ${digestDoubt}`;
+  const held = { state: 'held', losses, acceptLoss, advice: `If that is intended, ${step}` } as const;
+  return edits.length === 0 ? held : { ...held, objects: edits.map(({ subject }) => subject) };
 }

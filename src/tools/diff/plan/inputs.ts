@@ -1,3 +1,4 @@
+import { configDigest } from '../../../app/accepted/config-digest.js';
 import type { OfflineCluster } from '../../../manifests/offline-cluster.js';
 import type { StoredQuarantine } from '../../../render/protocol/objects.js';
 import type { Configuration, GivenConfiguration } from './configurations.js';
@@ -20,4 +21,13 @@ export interface PlanInputs {
   readonly notes: readonly string[];
   /** The titles of the stand-ins. */
   readonly assumed: readonly string[];
+}
+
+export function hasSameConfiguration({ old, next }: PlanInputs): boolean {
+  return configDigest(old.source) === configDigest(next.source);
+}
+
+/** Whether the two renders would get the same input. */
+export function rendersAlike(inputs: PlanInputs): boolean {
+  return hasSameConfiguration(inputs) && inputs.edits.every(({ applied }) => applied === undefined);
 }

@@ -6,6 +6,7 @@ import { valueAt } from '../../../config/schema/schema-issues.js';
 import { titleOf } from '../../../input/summary.js';
 import type { Manifest } from '../../../install/manifest.js';
 import type { FieldPath } from '../../../manifests/manifest-problem.js';
+import type { ObjectRef } from '../../../render/protocol/objects.js';
 import type { Install } from '../../live/install.js';
 import { changedPaths } from '../changed-paths.js';
 import type { CoverageEntry } from '../coverage.js';
@@ -13,32 +14,30 @@ import type { CoverageEntry } from '../coverage.js';
 export interface ObjectEdit extends Pick<CoverageEntry, 'subject' | 'operation'> {
   readonly kind: string;
   readonly paths: readonly FieldPath[];
+  readonly before?: Manifest | undefined;
   readonly after: Manifest | undefined;
+  /** Set if the new configuration is rendered with the edit. */
+  readonly applied?: ObjectRef | undefined;
 }
-
-/** The kinds that are compared with the cluster's objects, and their resources. */
-const LIVE_KINDS: Readonly<Record<string, string>> = { IngressClass: 'ingressclasses', Service: 'services' };
-const COMPATIBILITY = 'rendergate.dev/compatibility';
 
 export function editsBetween(before: readonly Manifest[], after: readonly Manifest[]): readonly ObjectEdit[] {
   const [old, next] = [byTitle(before), byTitle(after)];
   return [...new Map([...old, ...next])].flatMap(([subject, { kind }]): ObjectEdit | [] => {
     const [was, is] = [old.get(subject), next.get(subject)];
     if (was === undefined || is === undefined)
-      return { subject, kind, operation: is === undefined ? 'DELETE' : 'CREATE', paths: [], after: is };
+      return { subject, kind, operation: is === undefined ? 'DELETE' : 'CREATE', paths: [], before: was, after: is };
     const paths = changedPaths(was, is);
-    return paths.length === 0 ? [] : { subject, kind, operation: 'UPDATE', paths, after: is };
+    return paths.length === 0 ? [] : { subject, kind, operation: 'UPDATE', paths, before: was, after: is };
   });
 }
 
-/** Others write to the cluster's objects too, so a field that the values leave out does not count. */
-export async function editsInCluster(install: Install, wanted: readonly Manifest[]): Promise<readonly ObjectEdit[]> {
+/** Others write to the cluster's Services too, so a field that the values leave out does not count. */
+export async function serviceEditsIn(install: Install, wanted: readonly Manifest[]): Promise<readonly ObjectEdit[]> {
   const edits: ObjectEdit[] = [];
   for (const [subject, after] of byTitle(wanted)) {
     const { kind } = after;
-    const resource = LIVE_KINDS[kind];
-    if (resource === undefined) continue;
-    const stored = await install.attempt(subject, () => storedObject(install.client, after, resource));
+    if (kind !== 'Service') continue;
+    const stored = await install.attempt(subject, () => storedObject(install.client, after, 'services'));
     if (stored === undefined) continue;
     const paths = stored === null ? [] : changedPaths(stored, after).filter((path) => isSetBy(after, path));
     if (stored === null || paths.length > 0)
@@ -60,7 +59,7 @@ async function storedObject(client: ApiClient, { apiVersion, metadata }: Manifes
 function isSetBy(object: Manifest, path: FieldPath): boolean {
   if (path[1] === 'labels') return false;
   const value = valueAt(object, path);
-  return path.at(-1) === COMPATIBILITY || (Boolean(value) && typeof value !== 'object');
+  return Boolean(value) && typeof value !== 'object';
 }
 
 function byTitle(objects: readonly Manifest[]): ReadonlyMap<string, Manifest> {

@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { acceptedDigestOf } from '../../../app/accepted/config-digest.js';
 import type { ConfigSource } from '../../../app/accepted/config-source.js';
 import type { ApiClient } from '../../../cluster/client/api-client.js';
 import { objectPath } from '../../../cluster/client/object-path.js';
+import type { RenderConfig } from '../../../config/render-config.js';
 import { valueAt } from '../../../config/schema/schema-issues.js';
 import { API_VERSION } from '../../../config/schema/schema.js';
 import { CONFIG_FOLDER, CONFIG_MAP } from '../../../install/config-map.js';
@@ -11,55 +13,99 @@ import { findInstall, Install, NO_INSTALL } from '../../live/install.js';
 import { SnapshotReader } from '../../live/object-reader.js';
 import { fromFile, fromInstall, fromObject, type GivenConfiguration } from './configurations.js';
 import type { PlanInputs } from './inputs.js';
-import { editsInCluster } from './install-edits.js';
+import { serviceEditsIn } from './install-edits.js';
 import type { PlanOptions } from './options.js';
+import { applyEdit, routingEditsIn, withoutAuto } from './routing-objects.js';
+
+type LiveOptions = Pick<
+  PlanOptions,
+  'config' | 'values' | 'fullname' | 'installNamespace' | 'namespace' | 'ingressClass'
+>;
 
 const OTHER_OBJECTS =
-  "of the install's other objects, only the fields that the values set in Services and the IngressClass were compared; not the image, Pods or permissions";
+  "of the install's other objects, only the classes, the Gateway and the fields that the values set in Services were compared; not the image, Pods or permissions";
+const NEW_NAMESPACES =
+  'the objects of newly watched namespaces were not read, because the permission comes with the upgrade';
 
-/** The configuration that the install has accepted, the user's new one, and the cluster's objects. Throws UsageError. */
-export async function liveInputs(client: ApiClient, options: PlanOptions): Promise<PlanInputs> {
+/**
+ * The configuration that the install has accepted, the user's new one, and the cluster's objects. Throws UsageError.
+ * @param fromChart The new configuration, if the chart's upgrade check runs this with the permissions of the old one.
+ */
+export async function liveInputs(
+  client: ApiClient,
+  options: LiveOptions,
+  fromChart?: GivenConfiguration,
+): Promise<PlanInputs> {
   const namespace = options.installNamespace ?? (await findInstall(client));
   if (namespace === undefined) throw new UsageError(NO_INSTALL);
   const install = new Install(client, namespace);
   const { gaps } = install;
-  const old = await install.acceptedConfig();
-  if (old === undefined)
+  const accepted = await install.acceptedConfig();
+  if (accepted === undefined)
     throw new UsageError(
       `${[...gaps].join('; ')}. The comparison needs a running install in the namespace ${namespace}, and permission to read its Secrets; without them, compare on manifests with --resources`,
     );
-  const next = await newConfiguration(install, old.source, options);
   const quarantine = await install.quarantine();
 
-  const scope = { namespace, userNamespace: options.namespace ?? client.namespace, gaps };
-  const reader = new SnapshotReader(client);
-  const oldCluster = await copyCluster(client, old.config, options, { ...scope, reader });
-  const newCluster = await copyCluster(client, next.config, options, { ...scope, reader });
+  const scope = {
+    namespace,
+    userNamespace: options.namespace ?? client.namespace,
+    gaps,
+    reader: new SnapshotReader(client),
+  };
+  const old = { ...accepted, cluster: await copyCluster(client, accepted.config, options, scope) };
+  const given = fromChart ?? (await newConfiguration(install, old, options));
+  const listed = fromChart === undefined ? given.config : withinNamespacesOf(old.config, given.config);
+  const next = { ...given, cluster: await copyCluster(client, listed, options, scope) };
+
+  const { installed } = next;
+  const routingEdits = installed === undefined ? [] : routingEditsIn(old, namespace, installed);
+  const applied = routingEdits.map((edit) => ({ ...edit, applied: applyEdit(next, edit.before, edit.after) }));
+  const isWidened = !isDeepStrictEqual(listed.watchedResources, given.config.watchedResources);
   return {
-    old: { ...old, cluster: oldCluster },
-    next: { ...next, cluster: newCluster },
+    old,
+    next,
     live: {
       quarantine,
       acceptedDigest: await annotatedDigest(install, next.source.kind === 'object' ? old.source : next.source),
     },
-    edits: await editsInCluster(install, next.installed ?? []),
+    edits: [...applied, ...(await serviceEditsIn(install, installed ?? []))],
     gaps,
-    notes: next.installed === undefined ? [] : [OTHER_OBJECTS],
+    notes: [...(installed && !fromChart ? [OTHER_OBJECTS] : []), ...(isWidened ? [NEW_NAMESPACES] : [])],
     assumed: [],
   };
+}
+
+/** Only an object that the old configuration watches can lose routes. */
+function withinNamespacesOf(old: RenderConfig, next: RenderConfig): RenderConfig {
+  const watchedResources = next.watchedResources.map((watch) => {
+    const readable = old.watchedResources.find(({ alias }) => alias === watch.alias)?.namespaces;
+    if (readable === undefined) return watch;
+    return { ...watch, namespaces: (watch.namespaces ?? readable).filter((one) => readable.includes(one)) };
+  });
+  return { ...next, watchedResources };
 }
 
 /** A RenderConfig reaches the servers in the same way as the current one did. */
 async function newConfiguration(
   install: Install,
-  current: ConfigSource,
-  options: PlanOptions,
+  old: PlanInputs['old'],
+  options: LiveOptions,
 ): Promise<GivenConfiguration> {
   const { config, values, fullname } = options;
+  const current = old.source;
   const isMounted = current.kind === 'files' && current.file.startsWith(`${CONFIG_FOLDER}/`);
   if (values === undefined && !isMounted) return current.kind === 'object' ? fromObject(config) : fromFile(config);
-  const currentFullname = fullname ?? (await install.printedFullname());
-  return fromInstall({ namespace: install.namespace, config, values, fullname, currentFullname });
+  const printedFullname = await install.printedFullname();
+  const isHelm = printedFullname === undefined;
+  return fromInstall({
+    namespace: install.namespace,
+    config,
+    values,
+    fullname,
+    currentFullname: printedFullname,
+    resolveAuto: isHelm ? (given, name) => withoutAuto(given, name, old) : undefined,
+  });
 }
 
 /** The acceptance on the RenderConfig of `source`, or else on the ConfigMap. */

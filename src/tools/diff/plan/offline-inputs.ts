@@ -10,8 +10,9 @@ import { assumeObjects } from '../assumed-objects.js';
 import { parseStored } from '../stored.js';
 import { fromFile, fromInstall, type GivenConfiguration } from './configurations.js';
 import type { PlanInputs } from './inputs.js';
-import { editsBetween } from './install-edits.js';
+import { editsBetween, type ObjectEdit } from './install-edits.js';
 import type { PlanOptions } from './options.js';
+import { applyEdit, isRoutingObject, routingEditsBetween } from './routing-objects.js';
 
 /** Two configurations of the user's, and the objects of `--resources`. Throws UsageError. */
 export async function offlineInputs(options: PlanOptions): Promise<PlanInputs> {
@@ -33,14 +34,27 @@ export async function offlineInputs(options: PlanOptions): Promise<PlanInputs> {
   ];
   const isIncomplete = [before, after].some(({ summary }) => summary.has('unreadable', 'omitted', 'link'));
   const hasGateways = before.gatewayObjects.length + after.gatewayObjects.length > 0;
+  const sides = { old: { ...old, cluster: before.cluster }, next: { ...next, cluster: after.cluster } };
   return {
-    old: { ...old, cluster: before.cluster },
-    next: { ...next, cluster: after.cluster },
-    edits: editsBetween(old.installed ?? [], next.installed ?? []),
+    ...sides,
+    edits: editsOf(sides),
     gaps: new Set(isIncomplete ? ['--resources has manifests that could not be loaded'] : []),
     notes: hasGateways ? [`Gateway API objects were not compared: ${NO_GATEWAY_CLASS}`] : [],
     assumed,
   };
+}
+
+/** Also puts the classes and the Gateway that differ into the two copies of the cluster. */
+function editsOf({
+  old,
+  next,
+}: Pick<PlanInputs, 'old' | 'next'> & { readonly old: GivenConfiguration }): readonly ObjectEdit[] {
+  const [before, after] = [old.installed ?? [], next.installed ?? []];
+  const applied = routingEditsBetween(before, after).map((edit) => {
+    if (edit.before !== undefined) applyEdit(old, undefined, edit.before);
+    return { ...edit, applied: applyEdit(next, edit.before, edit.after) };
+  });
+  return [...applied, ...editsBetween(before, after).filter((edit) => !isRoutingObject(edit))];
 }
 
 /** Values on either side mean that both configurations are an install's. */

@@ -15,17 +15,20 @@ import {
   type ChangeResult,
   type DiffReport,
   failuresOf,
+  type FullReport,
   type Hold,
   impactReportOf,
   verdictOf,
 } from '../report.js';
 import { coverageOf } from './coverage.js';
 import { holdOf } from './hold.js';
-import type { PlanInputs } from './inputs.js';
+import { hasSameConfiguration, type PlanInputs, rendersAlike } from './inputs.js';
 import { liveInputs } from './live-inputs.js';
 import { offlineInputs } from './offline-inputs.js';
 import type { PlanOptions } from './options.js';
 import { renderBoth, type Rendered } from './renders.js';
+
+type ReportOptions = Pick<PlanOptions, 'failOn' | 'accept'> & { readonly checkerSocket?: string | undefined };
 
 const KEPT: Reload = { action: 'none', reason: 'The servers keep the old configuration.', commands: [] };
 
@@ -41,9 +44,12 @@ export async function plan(options: PlanOptions): Promise<void> {
 }
 
 async function printPlan(inputs: PlanInputs, options: PlanOptions): Promise<void> {
+  printReport(await planReport(inputs, options), options.output);
+}
+
+export async function planReport(inputs: PlanInputs, options: ReportOptions): Promise<FullReport> {
   const digest = configDigest(inputs.next.source);
-  const isUnchanged = digest === configDigest(inputs.old.source);
-  const report = reportOf(inputs, await renderBoth(inputs, isUnchanged), isUnchanged, options);
+  const report = reportOf(inputs, await renderBoth(inputs, options.checkerSocket), options);
   // An unseen change with other values is another finding.
   const unevaluated = report.coverage.unseen.map(({ subject, reason }) => {
     const content = inputs.edits.find((edit) => edit.subject === subject)?.after ?? digest;
@@ -51,16 +57,17 @@ async function printPlan(inputs: PlanInputs, options: PlanOptions): Promise<void
   });
   const findings = findingsOf(report, { unevaluated: [], all: new Map() }, { unevaluated, all: new Map() });
   const compared = { report: { name: 'configuration', ...report }, findings };
-  printReport(combine([compared], { unaffected: [], files: [], accept: options.accept ?? [] }), options.output);
+  return combine([compared], { unaffected: [], files: [], accept: options.accept ?? [] });
 }
 
-function reportOf(inputs: PlanInputs, rendered: Rendered, isUnchanged: boolean, { failOn }: PlanOptions): DiffReport {
+function reportOf(inputs: PlanInputs, rendered: Rendered, { failOn }: ReportOptions): DiffReport {
+  const isUnchanged = hasSameConfiguration(inputs);
   const { impacts, isDeclared, reload } =
     rendered.kind === 'compared' ? rendered : { impacts: [], isDeclared: true, reload: KEPT };
   const impact = impactReportOf(withMoves(impacts).map(withWiderLists), isDeclared);
   const coverage = coverageOf(inputs, rendered, isUnchanged);
-  const hold = holdOf(inputs, rendered, isUnchanged);
-  const changes = isUnchanged ? [] : [changeOf(inputs, rendered, hold)];
+  const hold = holdOf(inputs, rendered);
+  const changes = rendersAlike(inputs) ? [] : [changeOf(inputs, rendered, hold)];
   const errors = [...inputs.gaps, ...(isDeclared ? [] : blindGateErrors(inputs.next.config, failOn))];
 
   const notes = [...inputs.notes, ...rendered.notChecked];
