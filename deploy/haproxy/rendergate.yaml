@@ -391,6 +391,7 @@ spec:
     extra-frontend: { template: "" }
     extra-backend: { template: "" }
     # The templates of features/, each named after its file. "npm run manifests" writes this list.
+    backend-foreign-cookie: { templateFile: features/affinity/backend-foreign-cookie.eta }
     backend-session-cookie: { templateFile: features/affinity/backend-session-cookie.eta }
     backend-session-token: { templateFile: features/affinity/backend-session-token.eta }
     backend-auth: { templateFile: features/basic-auth/backend-auth.eta }

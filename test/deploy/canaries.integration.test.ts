@@ -81,16 +81,16 @@ describe('a session', () => {
     await site.deploy(await version({ main: AFFINITY }));
     const [onMain, onNext] = [await sessionOn('main-1'), await sessionOn('next-1')];
     await site.deploy(await version({ main: AFFINITY, canary: ALL, pods: [] }));
-    expect(await answers({ headers: { cookie: onMain } })).toEqual(['next-1', 'next-2']);
+    expect(await answers({ headers: { cookie: onMain } })).toEqual([expect.stringMatching(/^next-/)]);
     await site.deploy(await version({ main: AFFINITY, canary: ALL, next: [] }));
-    expect(await answers({ headers: { cookie: onNext } })).toEqual(['main-1', 'main-2']);
+    expect(await answers({ headers: { cookie: onNext } })).toEqual([expect.stringMatching(/^main-/)]);
   });
 
   test('of another path does not keep a visitor from the canary', async () => {
     const others = [...serviceWithPods('shop', 'shell', [shell]), toPath('shell', '/', 'shell', AFFINITY)];
     await site.deploy(await version({ main: AFFINITY, canary: ALL, path: '/api', others }));
     const cookie = await sessionOn('shell');
-    expect(await answers({ path: '/api', headers: { cookie } })).toEqual(['next-1', 'next-2']);
+    expect(await answers({ path: '/api', headers: { cookie } })).toEqual([expect.stringMatching(/^next-/)]);
   });
 });
 

@@ -142,8 +142,10 @@ describe('affinity', () => {
   });
 
   it('keeps each session on its server', async () => {
-    const sessions = await repeat(3, () => ask('sticky'));
-    expect(new Set(portsOf(sessions)).size).toBe(3);
+    // Each server has 16 places on the ring of the hash, and new sessions take the places in turn.
+    const sessions = await repeat(48, () => ask('sticky'));
+    const ports = portsOf(sessions);
+    expect([...new Set(ports)].map((port) => ports.filter((one) => one === port).length)).toEqual([16, 16, 16]);
     for (const first of sessions) {
       const later = await repeat(3, () => ask('sticky', { headers: { cookie: cookieOf(first).replace(/;.*/, '') } }));
       expect(portsOf(later)).toEqual(Array(3).fill(seen(first).port));

@@ -66,8 +66,9 @@ export interface ParseContext {
 /**
  * The parsed annotations of an object, by the keys of their rows. A setting is undefined if its annotation is not set.
  * `nginx` is set if the class opts in to ingress-nginx compatibility, and `blocked` if an access rule cannot be enforced.
+ * `followsCookie` is set if the affinity cookie of another Ingress chooses the server.
  */
-export type SettingsOf<Rows> = { nginx?: true; blocked?: true } & {
+export type SettingsOf<Rows> = { nginx?: true; blocked?: true; followsCookie?: true } & {
   [Key in keyof Rows]?: Rows[Key] extends Annotation ? ReturnType<Rows[Key]['parse']> : never;
 };
 

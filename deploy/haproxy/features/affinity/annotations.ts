@@ -11,12 +11,13 @@ export const ANNOTATIONS = {
     expected: 'cookie',
     description:
       'Keeps a client on one server with an `HttpOnly` cookie. A response that sets it is marked as private for ' +
-      'caches.',
+      'caches. The application receives the cookie. If the client has a cookie of that name from another Service ' +
+      'or from the application, [its value chooses the server](backends.md#cookie-affinity).',
     example: 'cookie',
     nginx: {
       names: ['affinity'],
       difference:
-        'Existing sessions are assigned again once. The application does not receive the cookie. By default, a ' +
+        'Existing sessions are assigned again once. By default, a ' +
         'session moves when its Pod refuses connections, and never because Pods were added.',
       isNoticeable: true,
     },

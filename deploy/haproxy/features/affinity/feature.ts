@@ -1,10 +1,14 @@
 import { text } from 'rendergate';
+import type { Rule } from '../../backend/model.js';
 import { type Instance, LACKS_PREREQUISITE, warn } from '../../common/instance.js';
 import type { BackendContext, Feature } from '../feature.js';
-import { ANNOTATIONS, type Settings } from './annotations.js';
+import type { Settings as UpstreamSettings } from '../upstream/annotations.js';
+import { ANNOTATIONS, type Settings as OwnSettings } from './annotations.js';
 import { cookiePaths, type SessionCookie } from './model.js';
 
-export type CookieIdentity = Pick<SessionCookie, 'name' | 'key'>;
+type Settings = OwnSettings & Pick<UpstreamSettings, 'loadBalance'>;
+
+export type CookieIdentity = Pick<SessionCookie, 'name' | 'key' | 'hashesValue'>;
 
 declare module '../../backend/model.js' {
   interface Policy {
@@ -20,9 +24,19 @@ export const AFFINITY = {
     return sessionCookie && { sessionCookie };
   },
   origin: 'affinity, sessionPersistence',
-  rules({ sessionCookie, followedCookie: followed }) {
-    if (followed) return [{ lines: text`  dynamic-cookie-key ${followed.key}\n  cookie ${followed.name} dynamic\n` }];
-    return sessionCookie && [{ snippet: 'backend-session-cookie', args: sessionCookie }];
+  rules({ sessionCookie, followedCookie: followed, hashKey }) {
+    const cookie = followed ?? sessionCookie;
+    if (!cookie) return undefined;
+    const persistence: Rule = sessionCookie
+      ? { snippet: 'backend-session-cookie', args: sessionCookie }
+      : { lines: text`  dynamic-cookie-key ${cookie.key}\n  cookie ${cookie.name} dynamic\n` };
+    if (!cookie.hashesValue) return [persistence];
+    const value = `req.cook(${cookie.name})`;
+    // Without the cookie, `balance hash` gives each server an equal share.
+    const hash: Rule = hashKey
+      ? { request: text`set-var(txn.hash_key) ${value} if { ${value} -m len gt 0 }` }
+      : { lines: text`  balance hash ${value}\n` };
+    return [persistence, hash];
   },
   isAccessNeutral: true,
 } satisfies Feature;
@@ -32,6 +46,7 @@ export function cookieIdentity({ extraContext }: Instance, settings: Settings, b
   return {
     name: settings.sessionCookieName ?? 'INGRESSCOOKIE',
     key: extraContext.backendProfiles ? 'rendergate' : backend,
+    hashesValue: settings.loadBalance?.yieldsToAffinity ?? true,
   };
 }
 
@@ -50,12 +65,12 @@ function sessionCookieOf(
     }
     return undefined;
   }
-  const { name, key } = cookieIdentity(instance, settings, backend);
+  const identity = cookieIdentity(instance, settings, backend);
   return {
-    name,
-    key,
+    ...identity,
+    hasFixedPath: settings.sessionCookiePath !== undefined,
     path: settings.sessionCookiePath ?? '/',
-    paths: settings.sessionCookiePath ? [] : cookiePaths(name, paths()),
+    paths: settings.sessionCookiePath ? [] : cookiePaths(identity.name, paths()),
     domain: settings.sessionCookieDomain,
     maxAge: settings.sessionCookieMaxAge,
     expires: settings.sessionCookieExpires,

@@ -9,6 +9,10 @@ export interface SessionCookie {
   path: string;
   /** Shortest first. The last one that covers a request replaces `path`. */
   paths: string[];
+  /** The annotation gives all Services of the Ingress the same `path`. */
+  hasFixedPath?: boolean | undefined;
+  /** A value that names no server of the backend is hashed, so that it still chooses one. */
+  hashesValue?: boolean | undefined;
   domain?: string | undefined;
   /** Both are in seconds. */
   maxAge?: number | undefined;
@@ -60,6 +64,7 @@ declare module '../../backend/model.js' {
   }
   interface FeatureSnippets {
     'backend-session-cookie': SessionCookie;
+    'backend-foreign-cookie': { name: string; hashesValue: boolean | undefined; isShared: boolean };
     'backend-session-token': { name: string; token: SessionToken };
   }
 }
@@ -70,8 +75,8 @@ export function cookiePattern(name: string): string {
 }
 
 /**
- * A sample expression for the number that follows "|svc-" in the cookie of an Ingress. With it, the frontend keeps a session
- * on the main Service or on the canary. HAProxy ignores what follows "|", unless that is a date in Base64.
+ * A sample expression for the number that follows "|svc-" in the cookie of an Ingress. With it, a backend knows its own
+ * cookies, and the frontend keeps a session on the main Service or on the canary. HAProxy ignores what follows "|", unless that is a date in Base64.
  * @param backend The sample for a backend's name, which is NAMESPACE_INGRESS_SERVICE...
  */
 export function serviceTagOf(backend: SafeText): SafeText {

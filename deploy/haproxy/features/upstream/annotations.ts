@@ -112,7 +112,7 @@ export const ANNOTATIONS = {
     expected: 'text with variables such as $request_uri, $remote_addr, $host, $http_NAME, $cookie_NAME or $arg_NAME',
     description:
       'Chooses the server by a consistent hash of these [variables](backends.md#variables). Takes precedence over' +
-      ' `load-balance`.',
+      ' `load-balance`. All requests that lack the variables have the same empty key, so they go to one server.',
     example: '$request_uri',
     nginx: {
       names: ['upstream-hash-by'],

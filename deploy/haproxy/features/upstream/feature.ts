@@ -42,10 +42,17 @@ export const UPSTREAM = {
 export function chosenServers(
   instance: Instance,
   target: Target,
-  { serviceUpstream, upstreamHashBy, loadBalance }: Settings,
+  {
+    serviceUpstream,
+    upstreamHashBy,
+    loadBalance,
+    affinity,
+    followsCookie,
+  }: Settings & { affinity?: string | undefined },
 ): ReturnType<typeof lookUpServers> {
   const found = lookUpServers(instance, target, serviceUpstream);
-  return upstreamHashBy || loadBalance?.usesIds ? { ...found, servers: withStableIds(found.servers) } : found;
+  const isHashed = Boolean(upstreamHashBy ?? affinity ?? followsCookie ?? loadBalance?.usesIds);
+  return isHashed ? { ...found, servers: withStableIds(found.servers) } : found;
 }
 
 /**

@@ -7,8 +7,15 @@ import { parseDirectives } from '../../values/basic.js';
 const HASH_ALGORITHMS = ['source', 'uri', 'url_param', 'hdr()', 'rdp-cookie', 'rdp-cookie()', 'hash'];
 const OTHER_ALGORITHMS = ['roundrobin', 'static-rr', 'leastconn', 'first', 'random', 'random()'];
 
+export interface Algorithm {
+  directive: SafeText;
+  usesIds: boolean;
+  /** Cookie affinity can replace the algorithm by a hash of the cookie. */
+  yieldsToAffinity: boolean;
+}
+
 /** Returns the `balance` directive. HAProxy validates the words after the algorithm. */
-export function parseLoadBalance(value: string, context: ParseContext): { usesIds: boolean; directive: SafeText } {
+export function parseLoadBalance(value: string, context: ParseContext): Algorithm {
   const words = value.split(' ').filter((word) => word !== '');
   const [first = ''] = words;
   const algorithm = first.replace(/\([\w-]+\)$/, '()');
@@ -23,15 +30,18 @@ export function parseLoadBalance(value: string, context: ParseContext): { usesId
   // These algorithms choose by server id. With explicit ids, their servers can change without a reload.
   const usesIds = isHash || algorithm === 'first';
   // `hash` takes a sample expression, which can name files.
-  if (algorithm === 'hash') return { usesIds, directive: parseDirectives(`balance ${words.join(' ')}`, context) };
-  return { usesIds, directive: words.reduce((line, word) => text`${line} ${word}`, text`balance`) };
+  const directive =
+    algorithm === 'hash'
+      ? parseDirectives(`balance ${words.join(' ')}`, context)
+      : words.reduce((line, word) => text`${line} ${word}`, text`balance`);
+  return { directive, usesIds, yieldsToAffinity: algorithm === 'roundrobin' };
 }
 
 /** ingress-nginx uses round robin for a name that it does not know, such as the former `least_conn` and `ip_hash`. */
-export function parseNginxLoadBalance(value: string, context: ParseContext): ReturnType<typeof parseLoadBalance> {
+export function parseNginxLoadBalance(value: string, context: ParseContext): Algorithm {
   if (!/^[\w-]{1,32}$/.test(value)) context.reject('is not the name of an algorithm');
   if (value !== 'ewma' && value !== 'round_robin') {
     context.warn('UnknownAlgorithm', `load-balance ${value} works as round_robin, as in ingress-nginx`, SAME_IN_NGINX);
   }
-  return parseLoadBalance(value === 'ewma' ? 'leastconn' : 'roundrobin', context);
+  return { ...parseLoadBalance(value === 'ewma' ? 'leastconn' : 'roundrobin', context), yieldsToAffinity: true };
 }

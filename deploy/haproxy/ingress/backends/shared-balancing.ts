@@ -51,10 +51,10 @@ export function sharedBalancing(
     key.endsWith('/load-balance'),
   );
   if (hasOlderHash && choosesAlgorithm) report('algorithm', hash.rank);
-  return {
-    settings: hasOlderHash && !choosesAlgorithm ? { ...settings, upstreamHashBy: hash.parts } : settings,
-    followedCookie: settings.affinity ? undefined : affinity?.cookie,
-  };
+  if (hasOlderHash && !choosesAlgorithm) return { settings: { ...settings, upstreamHashBy: hash.parts } };
+  if (!affinity || settings.affinity) return { settings };
+  const followedCookie = { ...affinity.cookie, hashesValue: !choosesAlgorithm };
+  return { settings: { ...settings, followsCookie: true }, followedCookie };
 }
 
 /** The cookie that chooses the server in a backend: the Ingress's own, or the one that it follows. */
