@@ -143,6 +143,8 @@ export const SUFFIXES = {
 
 /** The frontends that answer the HTTP requests of clients. */
 export const HTTP_FRONTENDS = ['http', 'gateways'];
+/** Through the servers of this backend, an old worker passes requests to the new one. */
+export const HANDOVER_BACKEND = 'no-route';
 
 /** The map that names the route of each backend. */
 export const ROUTE_NAMES_FILE = 'log-names.map';

@@ -1,10 +1,12 @@
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { createServer, type ServerResponse } from 'node:http';
+import { Agent, createServer, get, type ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import { expect, it, jest } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { unsafeLines } from '../../src/check/check-guard.js';
+import { WorkerSet } from '../../src/dataplane/limits/worker-set.js';
 import { RouteMetrics } from '../../src/dataplane/route-metrics/route-metrics.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { issue } from './tls-objects.js';
@@ -291,4 +293,33 @@ it('drops all series when it is turned off', async () => {
   await site.deploy(await render({}));
   await until(async () => !/^rendergate_route/m.test(await site.registry.metrics()), 30_000, 'no series');
   expect(site.warnings).toEqual([]);
+});
+
+it("counts a handed-over request once among the proxy's responses, and a TCP probe not at all", async () => {
+  const registry = new Registry();
+  const workers = new WorkerSet(site.socket, registry);
+  closeAtEnd(() => workers.close());
+  const agent = new Agent({ keepAlive: true });
+  const visit = async (): Promise<void> => {
+    const request = get({ host: '127.0.0.1', port: site.ports.http, headers: { host: 'front.test' }, agent });
+    const [response] = await once(request, 'response');
+    await once(response.resume(), 'end');
+    expect(response.statusCode).toBe(200);
+  };
+  const counted = async (): Promise<string[] | null> => {
+    await workers.refresh();
+    return (await registry.metrics()).match(/(?<=^rendergate_proxy_responses_total)\S+ [1-9]\d*/gm);
+  };
+  const changed = await render({ ...ON, nbthread: 3 });
+  await site.deploy(await render(ON));
+  await workers.refresh();
+  await visit();
+
+  await site.deploy(changed);
+  await visit();
+  await once(connect(site.ports.http, '127.0.0.1').resume().end(), 'close');
+  await workers.refresh();
+
+  await until(async () => (await counted())?.[0] !== '{code="2xx"} 1');
+  expect(await counted()).toEqual(['{code="2xx"} 2']);
 });

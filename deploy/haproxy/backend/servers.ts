@@ -63,7 +63,7 @@ export function lookUpServers(
         `Service ${name} has no cluster IP, so requests go to its endpoints`,
         SAME_IN_NGINX,
       );
-    return endpointsOf(slicesOf(instance, service), servicePort.name ?? '');
+    return endpointsOf(slicesOf(instance, service), servicePort);
   }
 
   const { externalName } = service.spec;
@@ -115,11 +115,11 @@ export function appProtocolOf({ resources }: Instance, { service: name, port, na
 /** The ready endpoints or, if there are none, the terminating ones that still serve. Sorted, without duplicates. */
 export function endpointsOf(
   slices: readonly EndpointSlice[],
-  portName: string,
+  servicePort: ServicePort,
 ): Pick<Upstream, 'servers' | 'draining'> {
   const ready = new Set<string>();
   const terminating = new Set<string>();
-  forEachEndpoint(slices, portName, (address, { conditions }) => {
+  forEachEndpoint(slices, servicePort, (address, { conditions }) => {
     if (conditions?.ready !== false) ready.add(address);
     // A missing `serving` means true, and a missing `terminating` false.
     else if ((conditions.serving ?? conditions.terminating) === true) terminating.add(address);
@@ -131,19 +131,27 @@ export function endpointsOf(
 /** Visits the endpoints of a Service port that can be servers. */
 export function forEachEndpoint(
   slices: readonly EndpointSlice[],
-  portName: string,
+  servicePort: ServicePort,
   visit: (address: string, endpoint: Endpoint) => void,
 ): void {
   for (const slice of slices) {
     // The API server does not check FQDN slices for loopback and link-local addresses.
     if (slice.addressType === 'FQDN') continue;
-    const port = listOf(slice.ports).find((candidate) => (candidate?.name ?? '') === portName)?.port;
+    const port = portInSlice(slice, servicePort);
     if (!isPort(port)) continue;
     for (const endpoint of listOf(slice.endpoints)) {
       const ip = endpoint?.addresses?.[0];
       if (endpoint && isServerIp(ip)) visit(addressOf(ip, port), endpoint);
     }
   }
+}
+
+/** After a Service's port is renamed, a slice has the old name until its controller or its author follows. */
+function portInSlice(slice: EndpointSlice, { name, port, targetPort }: ServicePort): Optional<number> {
+  const ports = listOf(slice.ports);
+  const named = ports.find((one) => (one?.name ?? '') === (name ?? ''));
+  if (named) return named.port;
+  return ports.find((one) => one?.port === (targetPort ?? port) && (one?.protocol ?? 'TCP') === 'TCP')?.port;
 }
 
 /** Tells a proxy whose Pods follow, so that any server can confirm them. src/config/shipped-contract.ts has the form. */

@@ -63,7 +63,7 @@ export type Service = ObjectWith<{
 
 export type EndpointSlice = ObjectWith<{
   addressType: string;
-  ports: { name: string; port: number }[];
+  ports: { name: string; port: number; protocol: string }[];
   endpoints: EndpointFields[];
 }>;
 

@@ -59,7 +59,9 @@ export class GuardedWorker {
   /** By status class, the responses since the last call. */
   async takeResponses(): Promise<ReadonlyMap<string, number>> {
     const responses = await this.connection.responses();
-    return this.#added(STATUS_CLASSES.map((code, at) => [code, responses[at] ?? 0]));
+    // A total dips while a handed-over response is in transfer, because the frontend counts it only at its end.
+    const highest = (code: string, at: number): number => Math.max(responses[at] ?? 0, this.#totals.get(code) ?? 0);
+    return this.#added(STATUS_CLASSES.map((code, at) => [code, highest(code, at)]));
   }
 
   async streams(): Promise<HeldStream[]> {

@@ -12,7 +12,7 @@ interface OwnRules {
 const NEUTRAL_KEYWORDS = wordSet(`server default-server mode timeout balance hash-type retries retry-on cookie
   dynamic-cookie-key compression http-check http-error errorfile log log-format load-server-state-from-file`);
 const NEUTRAL_OPTIONS = wordSet(`httplog tcplog dontlognull httpchk redispatch forwardfor idle-close-on-response
-  use-small-buffers http-no-delay`);
+  use-small-buffers http-no-delay http-ignore-probes`);
 const RESPONSE_HEADER = /^http-(after-)?response \w+-header /;
 /** No tenant can write one, because raw lines lose their comments. */
 const NEUTRAL_BLOCK = /\n[ \t]*# begin access-neutral\n[^]*?# end access-neutral/g;

@@ -42,7 +42,7 @@ export function ownersOf({ proxyEndpoints }: ControllerResources, family: IpFami
     .filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === PROXIES.service);
   const ofFamily = slices.filter(({ addressType }) => addressType?.toLowerCase() === family);
   const addresses = new Set<string>();
-  forEachEndpoint(ofFamily.length > 0 ? ofFamily : slices, PROXIES.port, (address, { conditions }) => {
+  forEachEndpoint(ofFamily.length > 0 ? ofFamily : slices, { name: PROXIES.port }, (address, { conditions }) => {
     if (conditions?.ready !== false) addresses.add(address.replace(/\d+$/, String(port)));
   });
   return withStableIds([...addresses].sort().map(serverAt));

@@ -3,7 +3,7 @@ import { unique } from 'rendergate';
 import type { Shared } from '../../common/cells.js';
 import { listOf } from '../../common/fields.js';
 import { type Instance, warn } from '../../common/instance.js';
-import type { EndpointSlice, Service } from '../../common/kubernetes.js';
+import type { EndpointSlice, Service, ServicePort } from '../../common/kubernetes.js';
 import { isZone, serversByZone } from './map.js';
 
 declare module '../../common/cells.js' {
@@ -21,13 +21,10 @@ export function publishProxyZones(shared: Shared, slices: readonly EndpointSlice
   if (zones.length > 0 && zones.every(isZone)) shared.publish('proxy-zones', 'all', unique(zones).sort());
 }
 
-export function warnAboutIdleZones(instance: Instance, { metadata }: Service, portName: string): void {
+export function warnAboutIdleZones(instance: Instance, { metadata }: Service, port: ServicePort): void {
   const proxyZones = instance.shared.select('proxy-zones', 'proxy-zones', 'all');
   if (!proxyZones) return;
-  const servers = serversByZone(
-    instance.resources.endpointslices.get(metadata.namespace ?? '', metadata.name),
-    portName,
-  );
+  const servers = serversByZone(instance.resources.endpointslices.get(metadata.namespace ?? '', metadata.name), port);
   // A proxy without servers in its zone balances over all zones.
   if (!proxyZones.every((zone) => servers.has(zone))) return;
   const used = new Set(proxyZones.flatMap((zone) => [...(servers.get(zone) ?? [])]));

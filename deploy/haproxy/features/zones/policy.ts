@@ -42,7 +42,7 @@ export function zonePolicyOf(
     warn(instance, 'ZoneHintsIgnored', `requests for Service ${name} go to all zones, because of ${rival}`);
     return undefined;
   }
-  warnAboutIdleZones(instance, service, findTcpPort(service, number)?.name ?? '');
+  warnAboutIdleZones(instance, service, findTcpPort(service, number) ?? {});
   // The attempt in the own zone comes before those that the backend would make anyway.
   const retries = Number(/^retries (\d+)/m.exec(defaultLines)?.[1] ?? DEFAULT_RETRIES) + 1;
   const hasOwnRetries = policy.retries !== undefined || /^\s*retries /m.test(ownLines) || retries === 1;
