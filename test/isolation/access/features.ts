@@ -112,10 +112,17 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
     const rules = {
       allow: `allow ${FORGED_ADDRESS}; allow ${client}; deny all;`,
       if: `set $known 0; if ($remote_addr = ${client}) { set $known 1; } if ($known != 1) { return 403; }
-if ($http_x_internal) { return 403; }`,
+if ($http_x_internal) { return 403; }
+limit_except GET POST OPTIONS { deny all; }`,
       rewrite: `rewrite ^${detour(route)}(/.*) $1 last;`,
     };
-    return `proxy_set_header X-Tenant shop;\nproxy_set_header X-Role "";\n${rules[route.snippetRule]}`;
+    // No answer has X-Role, so a client's copy would have nothing to compete with.
+    const fromAnswers = `auth_request_set $role $upstream_http_x_role; proxy_set_header X-Role $role;
+auth_request_set $user $upstream_http_x_user; proxy_set_header X-Tenant $user;`;
+    const headers = has(route, 'auth-url')
+      ? fromAnswers
+      : 'proxy_set_header X-Tenant shop;\nproxy_set_header X-Role "";';
+    return `${headers}\n${rules[route.snippetRule]}`;
   },
   'server-snippet': ({ route }) =>
     route.flaw === 'unknown directive' ? DENIAL.replace('deny', 'auth_basic staff; deny') : DENIAL,

@@ -13,6 +13,8 @@ export interface ExternalAuth {
   addedHeaders: AddedHeader[];
   /** Copied from the service's answer to the request. The client's own are removed in any case. */
   copiedHeaders: string[];
+  /** They get a header of the service's answer, or the empty text. */
+  variables?: AuthVariable[] | undefined;
   /** Where a 401 redirects to. */
   signin?: LogFormat | undefined;
   /** Error responses carry the service's cookies too. */
@@ -20,6 +22,12 @@ export interface ExternalAuth {
   timeoutSeconds: number;
   /** Only a 200 allows the request, and the client gets the service's refusal. Cookies and `signin` do not apply. */
   relay?: Relay | undefined;
+}
+
+export interface AuthVariable {
+  /** In the scope `txn`. */
+  name: string;
+  header: string;
 }
 
 export interface Relay {

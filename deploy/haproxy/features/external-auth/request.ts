@@ -1,5 +1,5 @@
 // The words of the rules that ask the service.
-import { fmt, isIpv6, type SafeText, sha256, text } from 'rendergate';
+import { fmt, isIpv6, type SafeText, sha256, text, unique } from 'rendergate';
 import type { Backend, LogFormat } from '../../backend/model.js';
 import { FRAMING_HEADERS } from '../../backend/trusted-headers.js';
 import type { Subject } from '../../common/instance.js';
@@ -55,12 +55,18 @@ export function requestHead(auth: ExternalAuth): LogFormat {
   return text`${lines}${lineEnd}%[be_name,field(1,_)]`;
 }
 
+/** The headers that check.lua reads from the answer. It puts the Nth into req.auth_header_N. */
+export function answerHeaders({ copiedHeaders, variables = [] }: ExternalAuth): string[] {
+  const others = variables.map(({ header }) => header).filter((header) => !copiedHeaders.includes(header));
+  return [...copiedHeaders, ...unique(others)];
+}
+
 /**
  * The second argument of the Lua action.
  * @param space The bytes of a request that the internal frontend is sure to accept.
  */
 export function checkOptions(auth: ExternalAuth, tlsBackend: string | undefined, space: number): SafeText {
-  const { service, method, timeoutSeconds, addedHeaders, clientHeaders, copiedHeaders, relay } = auth;
+  const { service, method, timeoutSeconds, addedHeaders, clientHeaders, relay } = auth;
   const replaced = [...FRAMING_HEADERS, 'x-rendergate-check', ...addedHeaders.map(({ name }) => name)];
   // X-Rendergate-Hop ends a loop, and keeps the request from the status page of any proxy.
   const only = clientHeaders && [...clientHeaders.filter((name) => !replaced.includes(name)), 'x-rendergate-hop'];
@@ -81,7 +87,7 @@ export function checkOptions(auth: ExternalAuth, tlsBackend: string | undefined,
     repeats: repeatsUri(auth),
     only: only?.join(),
     except: only ? undefined : replaced.join(),
-    copy: copiedHeaders.join(),
+    copy: answerHeaders(auth).join(),
     relay: relay !== undefined,
     all: relay?.copiesAllHeaders,
     body: relay?.maxBodyBytes,

@@ -32,7 +32,8 @@ function savedValues(changes: HeaderChange[]): SafeText[] {
   return [...lines.values()];
 }
 
-/** Whether a value reads a header that the backend's own rules set from a client certificate or a check. */
-export function readsVerifiedHeader({ value }: HeaderChange, { verifiedHeaders }: Policy): boolean {
+/** Whether a value reads a header or a variable that the backend's own rules set from a client certificate or a check. */
+function readsVerifiedHeader({ value }: HeaderChange, { verifiedHeaders, externalAuth }: Policy): boolean {
+  if (externalAuth?.variables?.some(({ name }) => String(value).includes(`var(txn.${name})`))) return true;
   return headersIn(value).some((name) => name.startsWith('ssl-client-') || verifiedHeaders?.includes(name));
 }

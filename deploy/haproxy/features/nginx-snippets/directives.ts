@@ -19,6 +19,7 @@ import {
   type Reply,
 } from '../fixed-responses/values.js';
 import type { AddressRule } from '../source-ranges/feature.js';
+import { authVariable, authVariableNames, methodLimit } from './access-directives.js';
 import { addedHeader, hiddenHeader, moreHeaders, proxyHeader } from './header-directives.js';
 import {
   allSteps,
@@ -114,13 +115,16 @@ const NO_EFFECT = [
   /^(access_log|log_not_found|server_tokens) off$/,
 ];
 
+/** CORS preflights often have it. HAProxy writes the length of its own responses. */
+const EMPTY_LENGTH = /^(add_header content-length 0( always)?|more_set_headers content-length: ?0)$/i;
+
 /** @param isServer Whether the snippet belongs to the `server` block. */
 export function parseSnippet(value: string, context: ParseContext, isServer: boolean): Snippet | undefined {
   if (value.trim() === '') return undefined;
   const fix = 'move this function to the application or another proxy; docs/reference/snippets.md lists the directives';
   const reject: ParseContext['reject'] = (reason, details) => context.reject(reason, { fix, ...details });
   try {
-    return readSnippet(value, { ...context, reject, isServer, variables: new Set() });
+    return readSnippet(value, { ...context, reject, isServer, variables: new Set(authVariableNames(value)) });
   } catch (error) {
     const { reason } = error as Fault;
     if (reason === undefined || context.extraContext.unsupportedAccessRules !== 'warn') throw error;
@@ -141,12 +145,20 @@ function readSnippet(value: string, context: SnippetContext): Snippet {
   const next = statementReader(value, (line, reason) => contextOf(line).reject(reason, { fix: 'correct the syntax' }));
   const readBlock = (place: Place, at: SnippetContext, test?: Test): Block => {
     const block = emptyBlock();
+    let emptyLength: SnippetContext | undefined;
     for (let inner = next(); inner?.end !== '}'; inner = next()) {
       if (!inner) return at.reject(`the ${place} does not end with "}"`, { fix: 'correct the syntax' });
+      if (inner.end === ';' && EMPTY_LENGTH.test(inner.words.join(' '))) {
+        emptyLength = contextOf(inner.line);
+        // It adds nothing, but keeps the block from inheriting other headers.
+        if (inner.words[0] === 'add_header') block.added.push({ action: 'add', name: 'Content-Length', value: [''] });
+        continue;
+      }
       // A rewrite replaces the groups of the condition, and a header is computed without them.
       const hasGroups = /^(set|return)$/.test(inner.words[0] ?? '') && rewritesIn(block).length === 0;
       readDirective(inner, block, { ...contextOf(inner.line), test: hasGroups ? test : undefined }, place);
     }
+    if (!hasNoBody(block)) emptyLength?.reject('Content-Length 0 needs "return 204" or "return 200" in the same block');
     return block;
   };
   const snippet: Snippet = { ...emptyBlock(), locations: [] };
@@ -166,6 +178,15 @@ function readSnippet(value: string, context: SnippetContext): Snippet {
       const test = parseCondition(args, at);
       const hasGroups = !test.isNegated && args.some((arg) => /^~\*?$/.test(arg));
       addStep(snippet, { type: 'if', test, block: readBlock(name, at, hasGroups ? test : undefined) });
+    } else if (!at.isServer && name === 'limit_except' && statement.end === '{') {
+      const rule = next();
+      if (rule?.words.join(' ') !== 'deny all' || rule.end !== ';' || next()?.end !== '}')
+        at.reject('limit_except can only contain "deny all;"');
+      // NGINX applies the limit before it runs any other step.
+      snippet.steps.unshift(methodLimit(args, at));
+    } else if (!at.isServer && name === 'auth_request_set' && args.length === 2 && statement.end === ';') {
+      snippet.authVariables ??= [];
+      snippet.authVariables.push(authVariable(args, snippet.authVariables, at));
     } else if (!at.isServer && name === 'satisfy' && /^satisfy (any|all);$/.test(whole)) {
       snippet.satisfiesAny = args[0] === 'any';
     } else {
@@ -181,6 +202,10 @@ function readSnippet(value: string, context: SnippetContext): Snippet {
     context,
   );
   return snippet;
+}
+
+function hasNoBody({ reply }: Block): boolean {
+  return reply?.status === 204 || (reply?.status === 200 && !reply.body?.join(''));
 }
 
 /** NGINX runs no step after a `return`. */

@@ -1,6 +1,7 @@
 // A parsed snippet.
 import type { PathMatch } from '../../common/path-match.js';
 import type { HeaderEdit, Text } from '../../values/headers.js';
+import type { AuthVariable } from '../external-auth/model.js';
 import { isRefusal } from '../fixed-responses/model.js';
 import type { Reply } from '../fixed-responses/values.js';
 import type { AddressRule } from '../source-ranges/feature.js';
@@ -37,6 +38,8 @@ export interface Snippet extends Block {
   locations: Location[];
   satisfiesAny?: boolean;
   settings?: SnippetSettings;
+  /** `auth_request_set`. */
+  authVariables?: AuthVariable[];
 }
 
 export interface SnippetSettings {
@@ -47,7 +50,15 @@ export interface SnippetSettings {
   allowsUnderscores?: true;
 }
 
-export type Step = { type: 'if'; test: Test; block: Block } | { type: 'set'; name: string; value: Text } | RewriteStep;
+export interface IfStep {
+  type: 'if';
+  test: Test;
+  block: Block;
+  /** It stands for `limit_except`. */
+  isMethodLimit?: true;
+}
+
+export type Step = IfStep | { type: 'set'; name: string; value: Text } | RewriteStep;
 
 export interface RewriteStep {
   type: 'rewrite';

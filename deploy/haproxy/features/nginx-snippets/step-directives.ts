@@ -12,7 +12,7 @@ import type { Step, Test } from './model.js';
 
 export interface SnippetContext extends ParseContext {
   isServer: boolean;
-  /** The names that `set` has defined so far. */
+  /** The names that `set` has defined so far, and those of `auth_request_set`. */
   variables: Set<string>;
   /** The condition to which $1 to $9 refer. */
   test?: Test | undefined;
@@ -23,7 +23,7 @@ export const OWN_VARIABLE = 'snippet_';
 
 /** NGINX or ingress-nginx reads these, so setting one does more than store a text. */
 const RESERVED =
-  /^(auth|balancer|limit|opentelemetry|opentracing|pass|proxy|sent|service|ssl|upstream)_|^(namespace|ingress_name|location_path|loggable|connection_upgrade|full_x_forwarded_for|escaped_request_uri)$|redirects?$|_slash$/;
+  /^auth_(cookie|path|keepalive_share_vars|response_headers)$|^(balancer|limit|opentelemetry|opentracing|pass|proxy|sent|service|ssl|upstream)_|^(namespace|ingress_name|location_path|loggable|connection_upgrade|full_x_forwarded_for|escaped_request_uri)$|redirects?$|_slash$/;
 const REDIRECT_FLAGS: Record<string, number> = { redirect: 302, permanent: 301 };
 
 export function snippetText(value: string, at: SnippetContext): Text {
@@ -38,11 +38,17 @@ export function snippetText(value: string, at: SnippetContext): Text {
   return parts;
 }
 
-export function setStep([variable = '', given = '']: string[], at: SnippetContext): Step {
+/** Defines a variable of the snippet, and returns its name. */
+export function ownVariable(variable: string, at: SnippetContext): string {
   const name = /^\$([a-z_]\w{0,63})$/.exec(variable.toLowerCase())?.[1];
   if (!name || sampleOf(name) || RESERVED.test(name)) at.reject(`the variable ${quote(variable)} cannot be set`);
-  if (/[\r\n]/.test(given)) at.reject('the value contains a line break');
   at.variables.add(name);
+  return name;
+}
+
+export function setStep([variable = '', given = '']: string[], at: SnippetContext): Step {
+  const name = ownVariable(variable, at);
+  if (/[\r\n]/.test(given)) at.reject('the value contains a line break');
   const value = snippetText(given, at);
   checkTextSize(value, 'value', at);
   return { type: 'set', name: OWN_VARIABLE + name, value };

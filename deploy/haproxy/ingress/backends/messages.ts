@@ -82,7 +82,7 @@ export function withMessageRules(
     const given = { ...ofServers, ...settings.configurationSnippet?.settings };
     return withSnippetSettings(instance, plan.backends[index], settings, given, {
       ...backend,
-      policy: merged(policy, rules),
+      policy: merged(withAuthVariables(policy, settings.configurationSnippet), rules),
     });
   });
   const policies = changed.map(({ policy }) => policy);
@@ -275,6 +275,13 @@ function rulesOf(
   rules.requestHeaders.push(...own.requestHeaders);
   rules.responseHeaders.push(...own.responseHeaders);
   return rules;
+}
+
+/** As in NGINX, the variables stay empty without an authentication service. */
+function withAuthVariables(policy: Policy, snippet: Snippet | undefined): Policy {
+  const { externalAuth } = policy;
+  const variables = snippet?.authVariables;
+  return externalAuth && variables ? { ...policy, externalAuth: { ...externalAuth, variables } } : policy;
 }
 
 function merged(

@@ -23,7 +23,7 @@ export function reportDifferences(
     differences.set(`${NGINX_PREFIX}${name}: ${message}`, NGINX_PREFIX + name);
   const clearsServer = 'a response without a Server header gets "Server: rendergate"';
   if (configuration && removesServer(configuration)) add('configuration-snippet', clearsServer);
-  if (enableCors && configuration?.steps.some(({ type }) => type === 'if'))
+  if (enableCors && configuration?.steps.some((step) => step.type === 'if' && !step.isMethodLimit))
     add('configuration-snippet', 'an "if" also sees CORS preflights, which ingress-nginx answers first');
   for (const difference of stepDifferences(configuration)) add('configuration-snippet', difference);
   for (const { host, routes } of plan.hosts) {
