@@ -64,6 +64,44 @@ it('reports on each Ingress of another class, and counts the causes', async () =
   });
 });
 
+it('tells whether timeouts with a unit, chain depths and unused error pages make a difference', async () => {
+  const clients = { 'auth-tls-secret': 'shop/clients' };
+  const pages = { 'custom-http-errors': '404' };
+  const tls = (name: string): object => ({ tls: [{ hosts: [`${name}.example.com`], secretName: name }] });
+  const { ingresses } = await migrate([
+    nginx('unit', { 'proxy-read-timeout': '2s', 'proxy-send-timeout': '2s' }),
+    nginx('unit-connect', { 'proxy-connect-timeout': '30s' }),
+    nginx('unit-default', { 'proxy-read-timeout': '60s', 'proxy-connect-timeout': '5s' }),
+    nginx('depth-default', clients, tls('depth-default')),
+    nginx('depth-one', { ...clients, 'auth-tls-verify-depth': '1' }, tls('depth-one')),
+    nginx('depth-three', { ...clients, 'auth-tls-verify-depth': '3' }, tls('depth-three')),
+    nginx('depth-unverified', { ...clients, 'auth-tls-verify-client': 'off' }, tls('depth-unverified')),
+    nginx('pages', pages),
+    nginx('pages-redirect', { ...pages, 'permanent-redirect': 'https://new.example.com/' }),
+    nginx('pages-rewrite', { ...pages, 'rewrite-target': 'https://new.example.com/' }),
+  ]);
+  expect(Object.fromEntries(ingresses.map((one) => [one.name, causesOf(one, 'difference').sort()]))).toEqual({
+    unit: ['proxy-read-timeout', 'proxy-send-timeout'],
+    'unit-connect': ['proxy-connect-timeout'],
+    'unit-default': [],
+    'depth-default': ['auth-tls-secret'],
+    'depth-one': ['auth-tls-verify-depth'],
+    'depth-three': [],
+    'depth-unverified': [],
+    pages: ['AnnotationIgnored'],
+    'pages-redirect': [],
+    'pages-rewrite': [],
+  });
+});
+
+it('names the Gateway API objects that it does not judge', async () => {
+  const metadata = { namespace: 'shop', name: 'backoffice' };
+  const route = { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', metadata, spec: {} };
+  expect(await migrate([route])).toMatchObject({ code: 0, notJudged: ['HTTPRoute shop/backoffice'] });
+  const { stdout } = await rendergate(['migrate', '--resources', '-'], { input: documents([route]) });
+  expect(stdout).toMatch(/Not judged.*HTTPRoute shop\/backoffice\n.*review --gateway-class/);
+});
+
 it('names an ignored annotation with the templates of 0.1 too', async () => {
   const config = join(makeScratch().path, 'config.json');
   const head = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'frozen' } };
@@ -315,7 +353,7 @@ describe('with a cluster', () => {
     };
     const { code, stdout } = await rendergate(['migrate', '--kubeconfig', api.kubeconfig]);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^shop\/plain \(class nginx\): works\n\nDifferences for every Ingress:\n/);
+    expect(stdout).toMatch(/^shop\/plain \(class nginx\): works\n\nDifferences that depend on the application/);
     expect(stdout).toMatch(/next Pod[^]*X-Forwarded-Prefix[^]*dot segment[^]*remove:\s+- Server\n/);
     expect(stdout).toMatch(/\n\nTotal: 1 working, 0 with differences, 0 blocked\n$/);
     expect([...methods]).toEqual(['GET']);

@@ -2480,6 +2480,7 @@ snippets:
     - extra-global
     - extra-frontend
     - extra-backend
+    - backend-foreign-cookie
     - backend-session-cookie
     - backend-session-token
     - backend-auth

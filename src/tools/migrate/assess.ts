@@ -33,7 +33,7 @@ export async function assess(
   options: CommandEngineOptions,
   classes: IngressClasses,
   controllers: readonly Controller[],
-): Promise<Report> {
+): Promise<Omit<Report, 'notJudged'>> {
   const { config, cluster } = options;
   const trial = trialClass(config);
   const foreign = config.watchedResources

@@ -25,9 +25,11 @@ export interface Trial extends Pick<ClassGroup, 'isNginx'> {
   readonly members: ReadonlySet<string>;
 }
 
-/** They change the status of no Ingress. */
+/** They depend on the application, so they change the status of no Ingress. The guide has a row for each. */
 export const COMMON_DIFFERENCES: readonly Pick<Finding, 'cause' | 'message'>[] = Object.entries({
   BodyNotBuffered: NOT_BUFFERED,
+  SlowClients: 'a slow upload or download keeps a worker of the application busy for as long as it lasts',
+  AccelHeaders: 'X-Accel-Redirect and the other X-Accel-* headers have no effect, and reach the client',
   NoBodyLimit: 'bodies have no limit unless proxy-body-size is set; ingress-nginx has 1 MB',
   HeaderCase: 'header names are sent in lower case',
   ReadTimeout: 'after a read timeout, a request gets a 504 and is not retried on the next Pod',
@@ -87,7 +89,18 @@ export function generalFindings({ ingress, extraContext }: Trial): Finding[] {
       'the certificate of the service is verified; for a private CA, set extraContext.externalAuth.caFile';
     findings.push({ type: isPrivate && !hasCa ? 'difference' : 'note', cause: annotation, annotation, message });
   }
+  if (limitsChainsByDefault(ingress)) {
+    const annotation = `${NGINX_PREFIX}auth-tls-secret`;
+    const message =
+      "a client's chain can have any length, and ingress-nginx allows one intermediate CA; set a path length in the CA certificate";
+    findings.push({ type: 'difference', cause: annotation, annotation, message });
+  }
   return findings;
+}
+
+function limitsChainsByDefault(ingress: IngressFields): boolean {
+  if (ingress.get('auth-tls-secret') === undefined || ingress.get('auth-tls-verify-depth') !== undefined) return false;
+  return !['off', 'optional_no_ca'].includes(ingress.get('auth-tls-verify-client') ?? 'on');
 }
 
 /** @param field The path of the field at fault. A quarantined object has none, but its reason quotes the path. */

@@ -1,6 +1,6 @@
 import { List } from 'immutable';
 import { stringify } from 'yaml';
-import { singleLine } from '../../input/summary.js';
+import { examples, singleLine } from '../../input/summary.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { Setting } from './chart-values.js';
 import { COMMON_DIFFERENCES, type Finding } from './findings.js';
@@ -19,6 +19,8 @@ export interface IngressReport {
 export interface Report {
   readonly ingresses: readonly IngressReport[];
   readonly controllers: readonly ControllerReport[];
+  /** The Gateways and routes of the input, as "KIND NAMESPACE/NAME". */
+  readonly notJudged: readonly string[];
 }
 
 interface Cause extends Pick<Finding, 'type' | 'cause'> {
@@ -28,6 +30,11 @@ interface Cause extends Pick<Finding, 'type' | 'cause'> {
 
 const STATUS_TEXT = { works: 'works', differs: 'works with differences', blocked: 'blocked' };
 const ORDER: readonly Finding['type'][] = ['blocker', 'difference', 'note'];
+const COMMON_LINES = [
+  'Differences that depend on the application, and that no manifest shows:',
+  ...COMMON_DIFFERENCES.map(({ message }) => `  ${message}`),
+  'Who is affected, and what to do: docs/guides/migrate.md#differences-that-depend-on-the-application',
+];
 
 export function reportOn(
   { namespace, name }: ObjectRef,
@@ -58,12 +65,12 @@ function causesOf(reports: readonly IngressReport[]): Cause[] {
   return [...causes].sort(([a, x], [b, y]) => y.count - x.count || a.localeCompare(b, 'en')).map(([, cause]) => cause);
 }
 
-export function reportJson({ ingresses, controllers }: Report): string {
-  const report = { summary: totals(ingresses), ingresses, controllers, causes: causesOf(ingresses) };
+export function reportJson({ ingresses, controllers, notJudged }: Report): string {
+  const report = { summary: totals(ingresses), ingresses, controllers, notJudged, causes: causesOf(ingresses) };
   return `${JSON.stringify({ ...report, commonDifferences: COMMON_DIFFERENCES }, null, 2)}\n`;
 }
 
-export function reportText({ ingresses, controllers }: Report): string {
+export function reportText({ ingresses, controllers, notJudged }: Report): string {
   const notes = ingresses.flatMap(({ findings }) => findings.filter(({ type }) => type === 'note').map(textOf));
   const repeated = List(notes)
     .countBy((note) => note)
@@ -74,15 +81,14 @@ export function reportText({ ingresses, controllers }: Report): string {
       ? ['No Ingresses of other classes found.']
       : ingresses.flatMap((report) => ingressLines(report, (note) => !repeated.has(textOf(note)))),
     countLines('Notes on several Ingresses:', noteCounts),
-    ingresses.length === 0
-      ? []
-      : ['Differences for every Ingress:', ...COMMON_DIFFERENCES.map(({ message }) => `  ${message}`)],
+    ingresses.length === 0 ? [] : COMMON_LINES,
     ...controllers.flatMap(controllerSections),
     countLines(
       'Ingresses by cause:',
       causesOf(ingresses).map(({ type, cause, count }) => [`${type}: ${cause}`, count]),
     ),
     totalLines(ingresses, controllers),
+    notJudgedLines(notJudged),
   ];
   const paragraphs = sections.filter((lines) => lines.length > 0).map((lines) => lines.map(singleLine).join('\n'));
   return `${paragraphs.join('\n\n')}\n`;
@@ -102,6 +108,14 @@ function ingressLines(report: IngressReport, showsNote: (note: Finding) => boole
 
 function textOf({ annotation, message }: Finding): string {
   return annotation === undefined ? message : `${annotation}: ${message}`;
+}
+
+function notJudgedLines(titles: readonly string[]): string[] {
+  if (titles.length === 0) return [];
+  return [
+    `Not judged, because migrate reads only Ingresses: ${examples(titles)}`,
+    '  to judge the routes of another GatewayClass, run: rendergate review --gateway-class CLASS -f MANIFESTS',
+  ];
 }
 
 function classText(name: string | null): string {

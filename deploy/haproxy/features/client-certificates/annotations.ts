@@ -48,7 +48,8 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['auth-tls-verify-depth'],
       difference: 'Not enforced: a valid chain of any length is accepted.',
-      isNoticeable: true,
+      // A higher value allows the chains that are in use.
+      isNoticeable: (value) => Number(value) <= 1,
     },
   },
   authTlsMatchCn: {

@@ -1,9 +1,11 @@
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { parseTimeout, parseTimeoutSeconds, timeoutRefusal } from '../../values/durations.js';
 import type { MigratedIngress } from '../../values/migration.js';
+import { NGINX_PREFIX } from '../../values/prefixes.js';
 
 const SECONDS = 'a positive whole number of seconds';
 const DURATION = 'a whole number with the unit us, ms, s, m, h or d, or several of them as in 1m30s';
+const UNIT = 'A value with the unit `s` applies, though ingress-nginx ignores it.';
 
 export const ANNOTATIONS = {
   timeoutServer: {
@@ -28,8 +30,8 @@ export const ANNOTATIONS = {
       parse: (value, context) => `${parseTimeoutSeconds(value, context)}s`,
       expected: SECONDS,
       example: '10',
-      difference: 'If every attempt times out, the response is a 503, not a 504.',
-      isNoticeable: false,
+      difference: `If every attempt times out, the response is a 503, not a 504. ${UNIT}`,
+      isNoticeable: (_value, ingress) => changesByUnit(ingress, 'connect'),
     },
   },
   proxyReadTimeout: {
@@ -45,8 +47,9 @@ export const ANNOTATIONS = {
       names: ['proxy-read-timeout'],
       difference:
         'The longer of the read and send timeouts applies in both directions. A client that pauses an upload or a ' +
-        "gRPC stream is still subject to the operator's `timeout client`.",
-      isNoticeable: (_value, ingress) => waitsLongerForResponse(ingress) || endsIdleStreams(ingress),
+        `gRPC stream is still subject to the operator's \`timeout client\`. ${UNIT}`,
+      isNoticeable: (_value, ingress) =>
+        changesByUnit(ingress, 'read') || waitsLongerForResponse(ingress) || endsIdleStreams(ingress),
     },
   },
   proxySendTimeout: {
@@ -58,14 +61,15 @@ export const ANNOTATIONS = {
     example: '120',
     nginx: {
       names: ['proxy-send-timeout'],
-      difference: 'The longer of the read and send timeouts applies in both directions.',
-      isNoticeable: (_value, ingress) => waitsLongerForResponse(ingress),
+      difference: `The longer of the read and send timeouts applies in both directions. ${UNIT}`,
+      isNoticeable: (_value, ingress) => changesByUnit(ingress, 'send') || waitsLongerForResponse(ingress),
     },
   },
 } satisfies Record<string, Annotation>;
 
 type Settings = SettingsOf<typeof ANNOTATIONS>;
 
+const DEFAULT_CONNECT_SECONDS = 5;
 const DEFAULT_READ_SECONDS = 60;
 
 /** HAProxy has one inactivity timeout for both directions, so the longer one applies. */
@@ -76,6 +80,14 @@ export function idleTimeout({ proxyReadTimeout: read, proxySendTimeout: send }: 
 
 function nginxSeconds({ get }: MigratedIngress, direction: 'read' | 'send'): number {
   return Number.parseInt(get(`proxy-${direction}-timeout`), 10) || DEFAULT_READ_SECONDS;
+}
+
+/** For a value such as "30s", ingress-nginx takes the timeout of its ConfigMap. */
+function changesByUnit({ get, extraContext }: MigratedIngress, phase: 'connect' | 'read' | 'send'): boolean {
+  const name = `proxy-${phase}-timeout`;
+  const configured = extraContext.defaultAnnotations?.[NGINX_PREFIX + name];
+  const inNginx = Number(configured) || (phase === 'connect' ? DEFAULT_CONNECT_SECONDS : DEFAULT_READ_SECONDS);
+  return get(name).endsWith('s') && Number.parseInt(get(name), 10) !== inNginx;
 }
 
 function waitsLongerForResponse(ingress: MigratedIngress): boolean {

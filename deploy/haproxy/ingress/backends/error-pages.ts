@@ -4,6 +4,8 @@ import type { Target, Upstream } from '../../backend/model.js';
 import { lookUpServers } from '../../backend/servers.js';
 import { protocolOf, upstreamOf } from '../../backend/upstream.js';
 import { type Instance, warn } from '../../common/instance.js';
+import type { Ingress } from '../../common/kubernetes.js';
+import { isRedirectTarget } from '../../features/rewrites/rewrite-target.js';
 import { requireScript } from '../../common/lua.js';
 import { type ErrorPages, errorPageService, PAGES_SCRIPT } from '../../features/error-pages/feature.js';
 import type { BackendDraft } from './draft.js';
@@ -27,8 +29,14 @@ export function errorPagesUpstream(
   if (!settings.customHttpErrors || settings.blocked) return undefined;
   const shared = errorPageService(instance.extraContext);
   const target = defaultBackend ?? (shared && firstPortOf(instance, shared, 'errorPageService'));
+  const noticed = { differs: !onlyRedirects(instance, settings) };
   if (!target) {
-    warn(instance, 'AnnotationIgnored', 'custom-http-errors is ignored: it needs a Service in default-backend');
+    warn(
+      instance,
+      'AnnotationIgnored',
+      'custom-http-errors is ignored: it needs a Service in default-backend',
+      noticed,
+    );
     return undefined;
   }
   const own = settings.customHttpErrors.filter((code) => isSentByProxy(code, settings));
@@ -37,10 +45,17 @@ export function errorPagesUpstream(
       instance,
       'ErrorPagesLimited',
       `custom-http-errors does not replace a ${own.join(', ')} that HAProxy itself sends`,
+      noticed,
     );
   }
   const { servers } = lookUpServers(withConsequence(instance, 'errors get no page'), target);
   return upstreamOf(instance, target, servers, settings.nginx ? 'http' : protocolOf(instance, target));
+}
+
+/** Whether NGINX answers every request with a redirect, so that no error can occur. */
+function onlyRedirects({ item }: Instance, { permanentRedirect, temporalRedirect, rewriteTarget }: Settings): boolean {
+  if ((item as Ingress).spec?.defaultBackend) return false;
+  return Boolean(permanentRedirect ?? temporalRedirect) || isRedirectTarget(rewriteTarget ?? '');
 }
 
 /** HAProxy runs no script for a response of its own. */
