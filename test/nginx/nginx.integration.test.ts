@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { runCampaign } from './campaign.js';
+import { runConversations } from './conversations/campaign.js';
 import { findNginx } from './nginx.js';
 
 (findNginx() === undefined ? it.skip : it)(
@@ -15,3 +16,11 @@ import { findNginx } from './nginx.js';
     expect(same).toBeGreaterThan(2700);
   },
 );
+
+(findNginx() === undefined ? it.skip : it)('passes bodies, headers and cookies as NGINX does', async () => {
+  const violations: string[] = [];
+  const counts = await runConversations({ seed: 1, conversations: 100, onViolation: (text) => violations.push(text) });
+  expect(violations).toEqual([]);
+  const results = [200, 201, 204, 302, 304, 404, 418, 500].map((status) => `same exchange with ${status}`);
+  expect(results.filter((result) => !counts.has(result))).toEqual([]);
+});
