@@ -28,7 +28,7 @@ export interface Trial extends Pick<ClassGroup, 'isNginx'> {
 /** They depend on the application, so they change the status of no Ingress. The guide has a row for each. */
 export const COMMON_DIFFERENCES: readonly Pick<Finding, 'cause' | 'message'>[] = Object.entries({
   BodyNotBuffered: NOT_BUFFERED,
-  SlowClients: 'a slow upload or download keeps a worker of the application busy for as long as it lasts',
+  SlowClients: 'a slow upload keeps a worker of the application busy for as long as it lasts',
   AccelHeaders: 'X-Accel-Redirect and the other X-Accel-* headers have no effect, and reach the client',
   NoBodyLimit: 'bodies have no limit unless proxy-body-size is set; ingress-nginx has 1 MB',
   HeaderCase: 'header names are sent in lower case',
