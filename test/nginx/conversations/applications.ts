@@ -38,8 +38,11 @@ export class Applications {
       write(response, Number(request.headers['x-code']), page),
     );
     this.pods.set(ERROR_SERVICE, [pages]);
-    this.authentication = await this.#listen(({ verdict, user }, _, response) => {
-      const headers = user === undefined ? {} : { 'X-User': user, 'X-Email': `${user}@example.com` };
+    this.authentication = await this.#listen(({ verdict, user }, request, response) => {
+      // The client's credentials must reach this service, even if a snippet replaces them for the application.
+      const token = `Bearer exchanged for ${request.headers.authorization ?? 'nothing'}`;
+      const headers =
+        user === undefined ? {} : { 'X-User': user, 'X-Email': `${user}@example.com`, Authorization: token };
       response.writeHead(verdict, headers).end();
     });
   }

@@ -18,7 +18,8 @@ const SNIPPET = `
   limit_except GET POST PUT OPTIONS { deny all; }
   if ($request_method = OPTIONS) { add_header Access-Control-Max-Age 600; add_header Content-Length 0; return 204; }
   proxy_set_header X-WebAuth-User $auth_user;
-  auth_request_set $auth_user $upstream_http_x_user;`;
+  auth_request_set $auth_user $upstream_http_x_user;
+  auth_request_set $token $upstream_http_authorization; proxy_set_header Authorization $token;`;
 
 const ALL_FEATURES: readonly Features[] = Array.from({ length: 16 }, (_, bits) => ({
   hasErrorPages: (bits & 1) > 0,

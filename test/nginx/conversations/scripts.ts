@@ -64,6 +64,7 @@ function exchangeOf(random: Random, id: string): Exchange {
     ...ordinaryHeaders(random),
     ...(random.chance(40) ? ['Accept-Encoding', 'gzip'] : []),
     ...(random.chance(30) ? [random.pick(['X-WebAuth-User', 'x-webauth-user', 'X_WebAuth_User']), 'admin'] : []),
+    ...(random.chance(30) ? ['Authorization', 'Bearer client'] : []),
     ...(random.chance(20) ? ['X-Email', 'admin@example.com'] : []),
   ];
   const responseHeaders = [

@@ -1,5 +1,6 @@
 // The directives `limit_except` and `auth_request_set` of a configuration-snippet.
 import { quote } from '../../common/fields.js';
+import { sampleOf } from '../../values/variables.js';
 import type { AuthVariable } from '../external-auth/model.js';
 import { emptyBlock, type IfStep } from './model.js';
 import { OWN_VARIABLE, ownVariable, parseCondition, type SnippetContext } from './step-directives.js';
@@ -22,8 +23,8 @@ export function methodLimit(args: string[], at: SnippetContext): IfStep {
 
 /** A directive can read such a variable before the line that sets it. */
 export function authVariableNames(snippet: string): string[] {
-  const directives = snippet.toLowerCase().matchAll(/(?:^|[;}])\s*auth_request_set\s+\$(\w+)/gm);
-  return [...directives].map(([, name = '']) => name);
+  const directives = snippet.toLowerCase().matchAll(/(?:^|[;}])[ \t]*auth_request_set\s+\$(\w+)/gm);
+  return [...directives].map(([, name = '']) => name).filter((name) => !sampleOf(name));
 }
 
 /** @param earlier The snippet's other variables of this kind. */
