@@ -13,10 +13,10 @@ let site: Site;
 let http: number;
 
 /** Its slice has the name `http` for the port. */
-function renamed(name: string, targetPort: number): object[] {
+function renamed(name: string, targetPort: number | string | undefined, ...others: object[]): object[] {
   const [own, slice] = service('a', name, pod.port);
   return [
-    { ...own, spec: { ports: [{ name: 'web', port: 80, targetPort }] } },
+    { ...own, spec: { ports: [{ name: 'web', port: 80, targetPort }, ...others] } },
     slice ?? {},
     ingress('a', name, { rules: [rule(`${name}.test`, ['Prefix', '/', name])] }),
   ];
@@ -26,7 +26,14 @@ beforeAll(async () => {
   const headers = Array.from({ length: 240 }, (_, at) => [`x-${at}`, 'small']).flat();
   pod = await startServer(createServer((_, response) => response.writeHead(200, headers).end()));
   [http = 0] = await freePorts(1);
-  const objects = [ingressClass, ...renamed('renamed', pod.port), ...renamed('other-port', 1)];
+  const metrics = { name: 'metrics', port: 9090 };
+  const objects = [
+    ingressClass,
+    ...renamed('renamed', pod.port, metrics),
+    ...renamed('other-port', 1, metrics),
+    ...renamed('named-target', 'http'),
+    ...renamed('no-target', undefined),
+  ];
   site = await openSite(objects, [], { http }, { defaults: { 'timeout http-request': '2s' } });
 });
 afterAll(async () => {
@@ -41,6 +48,10 @@ it('passes a response with 240 headers', async () => {
 it('finds a renamed port by its number, and takes no other port of the slice', async () => {
   expect((await site.ask({ host: 'renamed.test' })).status).toBe(200);
   expect((await site.ask({ host: 'other-port.test' })).status).toBe(503);
+});
+
+it.each(['named-target', 'no-target'])('finds the only port of the Service %s under its old name', async (name) => {
+  expect((await site.ask({ host: `${name}.test` })).status).toBe(200);
 });
 
 it('closes an unused connection without a response, and answers an unfinished request with 408', async () => {

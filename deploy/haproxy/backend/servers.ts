@@ -5,6 +5,7 @@ import { clusterIpFamily } from '../common/ip-family.js';
 import type { Endpoint, EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
 import { judgeDestination } from './destinations.js';
 import type { Server, Target, Upstream } from './model.js';
+import { type PortChoice, portChoice, portInSlice } from './slice-ports.js';
 import { slicesOf } from './slices.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
@@ -63,7 +64,7 @@ export function lookUpServers(
         `Service ${name} has no cluster IP, so requests go to its endpoints`,
         SAME_IN_NGINX,
       );
-    return endpointsOf(slicesOf(instance, service), servicePort);
+    return endpointsOf(slicesOf(instance, service), portChoice(service, servicePort));
   }
 
   const { externalName } = service.spec;
@@ -115,7 +116,7 @@ export function appProtocolOf({ resources }: Instance, { service: name, port, na
 /** The ready endpoints or, if there are none, the terminating ones that still serve. Sorted, without duplicates. */
 export function endpointsOf(
   slices: readonly EndpointSlice[],
-  servicePort: ServicePort,
+  servicePort: PortChoice,
 ): Pick<Upstream, 'servers' | 'draining'> {
   const ready = new Set<string>();
   const terminating = new Set<string>();
@@ -131,7 +132,7 @@ export function endpointsOf(
 /** Visits the endpoints of a Service port that can be servers. */
 export function forEachEndpoint(
   slices: readonly EndpointSlice[],
-  servicePort: ServicePort,
+  servicePort: PortChoice,
   visit: (address: string, endpoint: Endpoint) => void,
 ): void {
   for (const slice of slices) {
@@ -144,14 +145,6 @@ export function forEachEndpoint(
       if (endpoint && isServerIp(ip)) visit(addressOf(ip, port), endpoint);
     }
   }
-}
-
-/** After a Service's port is renamed, a slice has the old name until its controller or its author follows. */
-function portInSlice(slice: EndpointSlice, { name, port, targetPort }: ServicePort): Optional<number> {
-  const ports = listOf(slice.ports);
-  const named = ports.find((one) => (one?.name ?? '') === (name ?? ''));
-  if (named) return named.port;
-  return ports.find((one) => one?.port === (targetPort ?? port) && (one?.protocol ?? 'TCP') === 'TCP')?.port;
 }
 
 /** Tells a proxy whose Pods follow, so that any server can confirm them. src/config/shipped-contract.ts has the form. */

@@ -17,8 +17,8 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['affinity'],
       difference:
-        'Existing sessions are assigned again once. By default, a ' +
-        'session moves when its Pod refuses connections, and never because Pods were added.',
+        'Existing sessions are assigned again once. By default, a session moves when its Pod refuses connections, and ' +
+        'never because Pods were added.',
       isNoticeable: true,
     },
   },

@@ -76,7 +76,8 @@ export function cookiePattern(name: string): string {
 
 /**
  * A sample expression for the number that follows "|svc-" in the cookie of an Ingress. With it, a backend knows its own
- * cookies, and the frontend keeps a session on the main Service or on the canary. HAProxy ignores what follows "|", unless that is a date in Base64.
+ * cookies, and the frontend keeps a session on the main Service or on the canary.
+ * HAProxy ignores what follows "|", unless that is a date in Base64.
  * @param backend The sample for a backend's name, which is NAMESPACE_INGRESS_SERVICE...
  */
 export function serviceTagOf(backend: SafeText): SafeText {

@@ -1,9 +1,10 @@
 // Endpoints that are hinted only for zones without a proxy get no requests.
 import { unique } from 'rendergate';
+import type { PortChoice } from '../../backend/slice-ports.js';
 import type { Shared } from '../../common/cells.js';
 import { listOf } from '../../common/fields.js';
 import { type Instance, warn } from '../../common/instance.js';
-import type { EndpointSlice, Service, ServicePort } from '../../common/kubernetes.js';
+import type { EndpointSlice, Service } from '../../common/kubernetes.js';
 import { isZone, serversByZone } from './map.js';
 
 declare module '../../common/cells.js' {
@@ -21,7 +22,7 @@ export function publishProxyZones(shared: Shared, slices: readonly EndpointSlice
   if (zones.length > 0 && zones.every(isZone)) shared.publish('proxy-zones', 'all', unique(zones).sort());
 }
 
-export function warnAboutIdleZones(instance: Instance, { metadata }: Service, port: ServicePort): void {
+export function warnAboutIdleZones(instance: Instance, { metadata }: Service, port: PortChoice): void {
   const proxyZones = instance.shared.select('proxy-zones', 'proxy-zones', 'all');
   if (!proxyZones) return;
   const servers = serversByZone(instance.resources.endpointslices.get(metadata.namespace ?? '', metadata.name), port);

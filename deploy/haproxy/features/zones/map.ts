@@ -4,10 +4,11 @@
 //   N::NAMESPACE:SERVICE:PORT:ZONE   the name of each, counted from 0
 import { type IfFits, lines, type SafeText, text, unique } from 'rendergate';
 import { forEachEndpoint, serverAt } from '../../backend/servers.js';
+import { type PortChoice, portChoice } from '../../backend/slice-ports.js';
 import { slicesOf } from '../../backend/slices.js';
 import { isName, listOf } from '../../common/fields.js';
 import { type Instance, objectKey, type Subject } from '../../common/instance.js';
-import type { EndpointSlice, Service, ServicePort } from '../../common/kubernetes.js';
+import type { EndpointSlice, Service } from '../../common/kubernetes.js';
 import { mapText } from '../../common/metering.js';
 
 /** The value of a label. */
@@ -39,7 +40,10 @@ export function serviceEntries(instance: Instance<Service>, ifFits: IfFits): Saf
   const endpoints = slices.reduce((sum, slice) => sum + listOf(slice.endpoints).length, 0);
   const numbers = unique(ports.map((port) => Number(port?.port))).slice(0, Math.floor(MAX_EXAMINED / endpoints));
   for (const number of numbers) {
-    const port = ports.find((one) => one?.port === number) ?? {};
+    const port = portChoice(
+      item,
+      ports.find((one) => one?.port === number),
+    );
     const written = ifFits(() => portEntries(portKey(renderSubject, number), serversByZone(slices, port)));
     if (!written) break;
     if (String(written) !== '') texts.push(written);
@@ -57,7 +61,7 @@ function portEntries(key: string, zones: Map<string, Set<string>>): SafeText {
 }
 
 /** As in kube-proxy, only ready endpoints count, and one without a hint turns all hints off. */
-export function serversByZone(slices: readonly EndpointSlice[], port: ServicePort): Map<string, Set<string>> {
+export function serversByZone(slices: readonly EndpointSlice[], port: PortChoice): Map<string, Set<string>> {
   const zones = new Map<string, Set<string>>();
   let areAllHinted = true;
   forEachEndpoint(slices, port, (address, { conditions, hints }) => {

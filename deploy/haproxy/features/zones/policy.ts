@@ -2,6 +2,7 @@
 import { type SafeText, text } from 'rendergate';
 import type { Backend, Policy, Upstream } from '../../backend/model.js';
 import { findTcpPort } from '../../backend/servers.js';
+import { portChoice } from '../../backend/slice-ports.js';
 import { planningOf } from '../../common/cells.js';
 import { isPort, listOf } from '../../common/fields.js';
 import { type Instance, warn } from '../../common/instance.js';
@@ -42,7 +43,7 @@ export function zonePolicyOf(
     warn(instance, 'ZoneHintsIgnored', `requests for Service ${name} go to all zones, because of ${rival}`);
     return undefined;
   }
-  warnAboutIdleZones(instance, service, findTcpPort(service, number) ?? {});
+  warnAboutIdleZones(instance, service, portChoice(service, findTcpPort(service, number)));
   // The attempt in the own zone comes before those that the backend would make anyway.
   const retries = Number(/^retries (\d+)/m.exec(defaultLines)?.[1] ?? DEFAULT_RETRIES) + 1;
   const hasOwnRetries = policy.retries !== undefined || /^\s*retries /m.test(ownLines) || retries === 1;
