@@ -49,7 +49,7 @@ export function planServers(change: ServerChange): ServerPlan {
     const before = current && asDynamic(server.subject, current);
     // A weight of 0 takes the server out of service, so it waits for the other servers like a removal.
     const stops = !returned && server.options.get('weight') === '0' && !before?.options.has('disabled');
-    if (before) (stops ? removals : definitions).push(...modify(before, server));
+    if (before) (stops ? removals : definitions).push(...modify(before, server, live));
     else definitions.push(...create(server, change.features));
     if (!before) tlsFiles.push(...fileUses(wordsOf(server.options)).filter(isTlsFile));
     const wasEnabled = before !== undefined && !returned && !before.options.has('disabled');
@@ -155,11 +155,13 @@ function create({ subject, address, options }: DynamicServer, features: Features
   ];
 }
 
-function modify(before: DynamicServer, after: DynamicServer): Command[] {
+function modify(before: DynamicServer, after: DynamicServer, { usesIds }: Backend): Command[] {
   const { subject, ip, port } = after;
+  // Servers get ids with the change to a hash. Until the reload for that, the running algorithm does not read them.
+  const changeable = ['weight', 'disabled', ...(usesIds ? [] : ['id'])];
   for (const keyword of new Set([...before.options.keys(), ...after.options.keys()])) {
     const [old, now] = [before, after].map(({ options }) => options.get(keyword) ?? options.has(keyword));
-    if (old !== now && keyword !== 'weight' && keyword !== 'disabled')
+    if (old !== now && !changeable.includes(keyword))
       throw new ReloadRequired('server', `the option ${keyword} of server ${subject} changed`);
   }
   const commands: Command[] = [];
