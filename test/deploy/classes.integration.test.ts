@@ -26,12 +26,13 @@ async function warningsOf(change: object, operation: string): Promise<readonly s
 }
 
 describe('a class', () => {
-  const lost = 'shop/unnamed loses host a.example.com and 2 more';
+  const lost = 'Ingress shop/unnamed loses a.example.com/ and 1 more route: no route will take the requests';
 
   it('that is deleted takes the routes of all its Ingresses, which is said', async () => {
+    const namedLost = 'Ingress shop/named loses b.example.com/: no route will take the requests';
     const named =
       'shop/named: IngressClass "haproxy" not found; the Ingress is not served; correct spec.ingressClassName';
-    expect(await warningsOf(defaultClass, 'DELETE')).toEqual([named, lost]);
+    expect(await warningsOf(defaultClass, 'DELETE')).toEqual([namedLost, lost, named]);
   });
 
   it('that is no default any more takes those of Ingresses without one', async () => {

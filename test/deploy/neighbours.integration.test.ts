@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { rendergate } from '../cli/run-cli.js';
-import { ingress as ingressOf, ingressClass, rule, tlsSecret } from '../support/objects.js';
+import { ingress as ingressOf, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { makeScratch } from '../support/scratch.js';
 
 /** What the shipped configuration says when one namespace comes into the hosts of another. */
@@ -17,6 +17,8 @@ beforeAll(async () => {
   const resources = scratch.folder('resources');
   const stored = [
     ingressClass,
+    ...service('victim', 'web'),
+    ...service('other', 'web'),
     tlsSecret('victim/tls', pair),
     tlsSecret('other/tls', pair),
     ingress('victim', 'wild', ['*.example.com'], '2025-01-01T00:00:00Z', ['*.example.com']),
@@ -37,10 +39,7 @@ beforeAll(async () => {
   const results = JSON.parse(stdout) as { object: { name: string }; verdict: string; warnings: string[] }[];
   for (const { object, verdict, warnings: said } of results) {
     if (verdict !== 'allowed') throw new Error(`${object.name}: ${verdict}`);
-    warnings.set(
-      object.name,
-      said.filter((line) => !/Service/.test(line)),
-    );
+    warnings.set(object.name, said);
   }
 }, 60_000);
 
@@ -94,7 +93,10 @@ describe('a namespace that comes into the hosts of another is told', () => {
   });
 
   it('which its own hosts are not a reason for', () => {
-    expect(warnings.get('own')).toEqual(['Ingress victim/shop loses shop.example.org/own to Ingress victim/own']);
+    expect(warnings.get('own')).toEqual([
+      'Ingress victim/shop loses shop.example.org/own to Ingress victim/own',
+      'Ingress victim/wild loses own.example.com/: Ingress victim/own takes the host, and answers 404',
+    ]);
     expect(warnings.get('alone')).toEqual([]);
   });
 });

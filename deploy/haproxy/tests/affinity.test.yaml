@@ -16,7 +16,7 @@ tests:
       warnings: []
       outputs:
         haproxy.cfg:
-          contains: cookie INGRESSCOOKIE insert indirect nocache dynamic
+          contains: cookie INGRESSCOOKIE insert preserve dynamic
 
   - name: affinity-mode warns that sessions are not rebalanced
     change:
