@@ -178,7 +178,9 @@ export abstract class FollowedConfig {
     const { log, onInUse } = this.options;
     if (outcome.kind === 'in-use') {
       onInUse(config);
-      log.warn({ object: this.title }, 'the last accepted RenderConfig is in use');
+      // Every start with a changed configuration passes through this state.
+      const level = this.newestProblem?.kind === 'pending' ? 'info' : 'warn';
+      log[level]({ object: this.title }, 'the last accepted RenderConfig is in use');
       this.onFallbackInUse();
     } else if (outcome.kind !== 'pending' && this.logged.isNew('fallback', outcome.message))
       log.error({ problem: outcome.message }, 'the last accepted RenderConfig was not activated');
