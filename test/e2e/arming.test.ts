@@ -284,7 +284,9 @@ describe('arming the webhook on a real kube-apiserver', () => {
     const before = await webhooks();
     await install('Fail');
     expect(await webhooks()).toEqual(
-      before.map((entry) => (entry.name.startsWith('dependencies') ? { ...entry, failurePolicy: 'Fail' } : entry)),
+      before.map((entry) =>
+        entry.name.startsWith('dependencies') ? { ...entry, failurePolicy: 'Fail', timeoutSeconds: 29 } : entry,
+      ),
     );
     await answers(newService('new'), 'failed calling webhook "dependencies.');
     expect(await dryRun(remove(`${SERVICES}/web`))).toBe('admitted');

@@ -108,7 +108,8 @@ scenario('helm template | kubectl apply --server-side', (step) => {
     await cluster.kubectl([...create, 'role', 'installer', '--verb=get,list', '--resource=secrets,configmaps']);
     await cluster.kubectl([...create, 'rolebinding', 'installer', '--role=installer', '--user=installer']);
 
-    const rendered = await hooks(cluster, 'test', '--kube-as-user=installer');
+    // Such an installer cannot create an IngressClass.
+    const rendered = await hooks(cluster, 'test', '--kube-as-user=installer', '--set=ingressClass.create=false');
 
     expect(rendered).toEqual(['Pod/rendergate-config-test']);
   });

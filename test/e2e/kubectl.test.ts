@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import type { KubernetesObject } from '../cases/case-schema.js';
@@ -125,6 +125,8 @@ describe('kubectl with the webhook on a real kube-apiserver', () => {
 
   it('label: an update that changes nothing of the output needs no checker', async () => {
     kubectl(['apply'], good('labelled'));
+    // Before that, the update would add the route to the output.
+    await until(() => isServed('labelled.example.com'));
     expect(kubectl(['label', 'ingress', 'labelled', '-n', 'shop', 'colour=blue']).code).toBe(0);
     await until(() => reviews('labelled').length === 2);
     const verdicts = reviews('labelled').map(({ operation, verdict, checkerRuns }) => [
@@ -226,6 +228,8 @@ describe('kubectl with the webhook on a real kube-apiserver', () => {
 
   it('during a cold render it waits and succeeds, since it is asked to retry', async () => {
     await server.stop('SIGKILL');
+    // Otherwise the last accepted configuration would answer during the render.
+    rmSync(join(scratch.path, 'out/accepted-config.json'));
     // The render waits for a URL, which answers when each kubectl was told to come again.
     const names = ['cold-apply', 'cold-server-side', 'cold-create'];
     const origin = await TextServer.start();
