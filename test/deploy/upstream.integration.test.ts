@@ -170,10 +170,12 @@ describe('affinity', () => {
   });
 
   it.each([
-    ['moves', [200, 200]],
+    ['moves', [200]],
     ['stays', [200, 503]],
   ])('%s when a server is down', async (name, statuses) => {
-    expect([(await ask(name)).status, (await ask(name)).status].sort()).toEqual(statuses);
+    // These pass every place on the ring of two servers.
+    const answers = await repeat(32, () => ask(name));
+    expect([...new Set(answers.map(({ status }) => status))].sort()).toEqual(statuses);
   });
 });
 
