@@ -179,7 +179,7 @@ describe('servers', () => {
     ['skip names and zones', [ready('example.com'), ready('fe80::1%eth0'), null], []],
   ])('%s', (_title, endpoints, addresses) => {
     const slice = { metadata: { name: 'x' }, ports: [{ port: 80 }], endpoints };
-    expect(endpointsOf([slice], '').servers.map(({ address }) => address)).toEqual(addresses);
+    expect(endpointsOf([slice], { name: '' }).servers.map(({ address }) => address)).toEqual(addresses);
   });
 
   it.each([

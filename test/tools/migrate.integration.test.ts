@@ -237,7 +237,7 @@ describe('an outage that ingress-nginx would not have', () => {
       ...[to('udp', '/a(/|$)(.*)'), withPort('udp', { port: 80, protocol: 'UDP' })],
       ...[to('unnamed'), unnamed, { ...slice, ports: [{ port: 8080 }] }],
     ]);
-    expect(differences(report)).toEqual([['no-port'], ['ready'], ['udp', 'Unavailable'], ['unnamed', 'Unavailable']]);
+    expect(differences(report)).toEqual([['no-port'], ['ready'], ['udp', 'Unavailable'], ['unnamed']]);
   });
 
   it('is a 404 for a path, or for the root of a redirected host, that the render does not route', async () => {
