@@ -33,7 +33,7 @@ export class IngressFields {
     const snippets = `${this.get('configuration-snippet')}\n${this.get('server-snippet')}`;
     // more_set_headers takes several quoted headers, and needs no colon after a name.
     const headers = snippets
-      .replaceAll(/^\s*#.*/gm, '')
+      .replaceAll(/^[^\S\r\n]*#.*/gm, '')
       .matchAll(/add_header\s+["']?([\w-]+)|["']([\w-]+)[: ]+[^ "']/g);
     return [...headers].some(([, added, set]) => (added ?? set)?.toLowerCase() === name.toLowerCase());
   }
