@@ -59,9 +59,7 @@ export class GuardedWorker {
   /** By status class, the responses since the last call. */
   async takeResponses(): Promise<ReadonlyMap<string, number>> {
     const responses = await this.connection.responses();
-    // A total dips while a handed-over response is in transfer, because the frontend counts it only at its end.
-    const highest = (code: string, at: number): number => Math.max(responses[at] ?? 0, this.#totals.get(code) ?? 0);
-    return this.#added(STATUS_CLASSES.map((code, at) => [code, highest(code, at)]));
+    return this.#added(STATUS_CLASSES.map((code, at) => [code, responses[at] ?? 0]));
   }
 
   async streams(): Promise<HeldStream[]> {
@@ -120,8 +118,11 @@ export class GuardedWorker {
   #added(totals: readonly (readonly [name: string, total: number])[]): ReadonlyMap<string, number> {
     const added = new Map<string, number>();
     for (const [name, total] of totals) {
-      added.set(name, Math.max(0, total - (this.#totals.get(name) ?? 0)));
-      this.#totals.set(name, total);
+      const exported = this.#totals.get(name) ?? 0;
+      // A total of responses dips while a handed-over one is in transfer, because the frontend counts it only at its end.
+      const highest = Math.max(total, exported);
+      added.set(name, highest - exported);
+      this.#totals.set(name, highest);
     }
     return added;
   }
