@@ -1,7 +1,7 @@
 import { PROXY_LIMITS, SUFFIXES } from '../../config/shipped-contract.js';
 import { groupBy } from '../../util/group-by.js';
 import { STATUS_CLASSES, WorkerConnection, type WorkerInfo } from '../route-metrics/worker-connection.js';
-import { heldBytes, parseStreams, type Stream, windowBytes } from './streams.js';
+import { heldBytes, kindOf, parseStreams, type Stream, windowBytes } from './streams.js';
 
 /** A batch of commands has to fit in one of HAProxy's buffers. */
 const BATCH_SIZE = 100;
@@ -12,6 +12,7 @@ const SAMPLE_SIZE = 4;
 
 export interface HeldStream extends Stream {
   readonly worker: GuardedWorker;
+  readonly kind: ReturnType<typeof kindOf>;
   readonly bytes: number;
   /** It has made no progress for at least this long. */
   readonly stalledSeconds: number;
@@ -66,13 +67,14 @@ export class GuardedWorker {
     const streams = parseStreams(await this.connection.ask('show sess'));
     const groupOf = ({ namespace, state }: Stream): string => `${namespace} ${state}`;
     const windows = new Map<string, number>();
-    const senders = streams.filter(({ state }) => state === 'uploading' || state === 'queued');
+    const senders = streams.filter(({ canSendAhead }) => canSendAhead);
     for (const [group, members] of groupBy(senders, groupOf)) {
       const sample = members.filter((_, at) => at % Math.ceil(members.length / SAMPLE_SIZE) === 0);
       const details = await this.connection.askAll(sample.map(({ id }) => `show sess ${id}`));
       windows.set(group, windowBytes(details, sample.length));
     }
-    const bytes = heldBytes(streams, this.info.poolBytes, (stream) => windows.get(groupOf(stream)) ?? 0);
+    const windowOf = (stream: Stream): number => (stream.canSendAhead ? (windows.get(groupOf(stream)) ?? 0) : 0);
+    const bytes = heldBytes(streams, this.info.poolBytes, windowOf);
 
     const earlier = this.#mostSecondsLeft;
     this.#mostSecondsLeft = new Map();
@@ -80,7 +82,8 @@ export class GuardedWorker {
       const { identity, secondsLeft } = stream;
       const most = Math.max(secondsLeft ?? 0, earlier.get(identity) ?? 0);
       this.#mostSecondsLeft.set(identity, most);
-      return { ...stream, worker: this, bytes: bytes[at] ?? 0, stalledSeconds: most - (secondsLeft ?? most) };
+      const stalledSeconds = most - (secondsLeft ?? most);
+      return { ...stream, worker: this, kind: kindOf(stream, windowOf(stream)), bytes: bytes[at] ?? 0, stalledSeconds };
     });
   }
 

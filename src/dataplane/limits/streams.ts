@@ -20,12 +20,16 @@ export interface Stream {
   readonly identity: string;
   readonly namespace: string;
   readonly state: State;
+  /** Its client may have sent more of the request than HAProxy has forwarded. */
+  readonly canSendAhead: boolean;
   /** Until the timeout of its state. Any progress restarts that timeout. */
   readonly secondsLeft: number | undefined;
   readonly ageSeconds: number;
 }
 
 const HOUR_SECONDS = 3_600;
+/** The client's read timeout runs only until the request's body has ended. */
+const OPEN_BODY = / scf=\[[^\]]*rex=\d/;
 const STREAM = /^((0x[\da-f]+): proto=\S+ src=\S+ fe=\S+ be=(\S*_\S*)) .*/gm;
 
 /** Reads the answer to `show sess`. The proxy's own streams have no namespace, and are left out. */
@@ -39,6 +43,7 @@ export function parseStreams(answer: string): Stream[] {
       identity: `${identity} ${state}`,
       namespace: namespaceOfBackend(backend),
       state,
+      canSendAhead: state === 'uploading' || state === 'queued' || (state === 'waiting' && OPEN_BODY.test(line)),
       secondsLeft,
       ageSeconds,
     };
@@ -66,6 +71,14 @@ const FULL_WINDOW_BUFFERS = 100;
 
 export function isBlocked({ state }: Stream): boolean {
   return state === 'uploading' || state === 'downloading';
+}
+
+/** Names the part of its namespace's traffic that a stream's memory counts toward. */
+export function kindOf({ state }: Stream, bytesInWindow: number): 'uploads' | 'downloads' | 'requests' {
+  if (state === 'downloading') return 'downloads';
+  // A new upload fills its window within milliseconds, so it can be listed before it is blocked.
+  const isNewUpload = state === 'waiting' && bytesInWindow > 0;
+  return state === 'uploading' || isNewUpload ? 'uploads' : 'requests';
 }
 
 /** The mean of what the streams in the answers to `show sess ID` have in HTTP/2 or HTTP/3 windows. */
