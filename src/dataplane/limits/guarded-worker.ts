@@ -71,7 +71,7 @@ export class GuardedWorker {
     for (const [group, members] of groupBy(senders, groupOf)) {
       const sample = members.filter((_, at) => at % Math.ceil(members.length / SAMPLE_SIZE) === 0);
       const details = await this.connection.askAll(sample.map(({ id }) => `show sess ${id}`));
-      windows.set(group, windowBytes(details, sample.length));
+      windows.set(group, windowBytes(details, sample));
     }
     const windowOf = (stream: Stream): number => (stream.canSendAhead ? (windows.get(groupOf(stream)) ?? 0) : 0);
     const bytes = heldBytes(streams, this.info.poolBytes, windowOf);

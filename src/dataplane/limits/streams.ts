@@ -82,10 +82,13 @@ export function kindOf({ state }: Stream, bytesInWindow: number): 'uploads' | 'd
 }
 
 /** The mean of what the streams in the answers to `show sess ID` have in HTTP/2 or HTTP/3 windows. */
-export function windowBytes(answers: string, count: number): number {
-  let buffers = FULL_WINDOW_BUFFERS * (answers.match(/ co0=.* mux=QUIC/g)?.length ?? 0);
+export function windowBytes(answers: string, sample: readonly Stream[]): number {
+  // HAProxy does not show how full an HTTP/3 window is. It counts as full unless the server takes the data.
+  const isMoving = sample.every(({ state }) => state === 'waiting');
+  const http3Streams = answers.match(/ co0=.* mux=QUIC/g)?.length ?? 0;
+  let buffers = isMoving ? 0 : FULL_WINDOW_BUFFERS * http3Streams;
   for (const [, held] of answers.matchAll(/ \.rxbuf\.c=(\d+)/g)) buffers += Number(held);
-  return (buffers * BUFFER_BYTES) / count;
+  return (buffers * BUFFER_BYTES) / sample.length;
 }
 
 /** The bytes of each stream. What is left of the pools belongs to the requests that keep a large copy for a retry. */

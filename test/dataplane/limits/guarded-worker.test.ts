@@ -1,4 +1,4 @@
-// The answers are those of HAProxy 3.4 in the first moment of a flood of HTTP/2 uploads.
+// The answers follow those of HAProxy 3.4 in the first moment of a flood of HTTP/2 uploads.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -12,10 +12,12 @@ import { makeScratch } from '../../support/scratch.js';
 const BLOCKED = 'scf=[8,200h,fd=14,rex=,wex=] scb=[8,401h,fd=67,rex=,wex=59s]';
 const SENDING = 'scf=[8,0h,fd=19,rex=1m,wex=] scb=[8,401h,fd=120,rex=,wex=]';
 const SENT = 'scf=[8,402h,fd=128,rex=,wex=] scb=[8,1411h,fd=129,rex=59s,wex=]';
+const HTTP3 = '  co0=0x7f4e6fb89680 ctrl=quic4 xprt=QUIC mux=QUIC';
+const http2 = (buffers: number) => `  h2s.id=1 .st=OPN .rxbuf.c=${buffers}`;
 const FULL_WINDOW_MIB = 5;
 
 /** Returns the kind and the MiB of each stream, as read from a worker that has these streams. */
-async function holdings(streams: [namespace: string, ends: string, buffers: number][]) {
+async function holdings(streams: [namespace: string, ends: string, details: string][]) {
   const lines = streams.map(([namespace, ends], at) => {
     const route = `proto=tcpv4 src=127.0.0.1:${40_000 + at} fe=http be=${namespace}_web_web_80 srv=127.0.0.1:8080`;
     const channels = 'rq[f=870101h,i=0,an=8000h,ax=] rp[f=80000000h,i=0,an=1400000h,ax=]';
@@ -24,7 +26,7 @@ async function holdings(streams: [namespace: string, ends: string, buffers: numb
   const answers = new Map([
     ['show info float', 'PoolUsed_bytes: 0'],
     ['show sess', lines.join('\n')],
-    ...streams.map(([, , buffers], at) => [`show sess 0x${at}`, `h2s.id=1 .st=OPN .rxbuf.c=${buffers}`]),
+    ...streams.map(([, , details], at) => [`show sess 0x${at}`, details]),
   ]);
   const server = createServer((socket) => {
     createInterface(socket).on('line', (command) => socket.write(`${answers.get(command) ?? ''}\n\n> `));
@@ -39,8 +41,8 @@ async function holdings(streams: [namespace: string, ends: string, buffers: numb
 
 it('counts the window of an upload that was listed before it was blocked', async () => {
   const found = await holdings([
-    ['blog', BLOCKED, 100],
-    ['shop', SENDING, 100],
+    ['blog', BLOCKED, http2(100)],
+    ['shop', SENDING, http2(100)],
   ]);
 
   expect(found).toEqual([
@@ -51,8 +53,8 @@ it('counts the window of an upload that was listed before it was blocked', async
 
 it('does not count that window for the finished requests of the same namespace', async () => {
   const found = await holdings([
-    ['shop', SENT, 0],
-    ['shop', SENDING, 100],
+    ['shop', SENT, http2(0)],
+    ['shop', SENDING, http2(100)],
   ]);
 
   expect(found).toEqual([
@@ -62,5 +64,17 @@ it('does not count that window for the finished requests of the same namespace',
 });
 
 it('counts a request as no upload while its server takes all that the client sends', async () => {
-  expect(await holdings([['shop', SENDING, 0]])).toEqual([['requests', 0]]);
+  expect(await holdings([['shop', SENDING, http2(0)]])).toEqual([['requests', 0]]);
+});
+
+it('assumes a full HTTP/3 window only for a blocked upload', async () => {
+  const found = await holdings([
+    ['blog', SENDING, HTTP3],
+    ['shop', BLOCKED, HTTP3],
+  ]);
+
+  expect(found).toEqual([
+    ['requests', 0],
+    ['uploads', FULL_WINDOW_MIB],
+  ]);
 });
