@@ -24,7 +24,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     what: 'access: sockets: an old worker hands a request to a port that has become a TLS or TCP listener',
     ...PUBLIC_HANDOVER,
     message: /its route did not exist/,
-    seed: 13,
+    seed: 63,
   },
   {
     what: 'access: sockets: a handover key travels on the public port',
@@ -45,7 +45,8 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
       { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https', 'http')", replace: "'inner', 'http')" },
     ],
     message: /"status":307/,
-    seed: 69,
+    // The batch needs a host that stays passed through (153), and connections that are idle from the start (131, 143).
+    seed: 127,
   },
   {
     what: 'access: reloads: a new Pod is served before its rules',
@@ -68,7 +69,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: "'regex-host', `${namespaceOf(rank)} ${host}`)",
     replace: "'regex-host', host)",
     message: /none of its paths matches|the path belongs to/,
-    seed: 56,
+    seed: 84,
   },
   {
     what: 'access: paths: a route ignores case and its denial does not',
@@ -153,7 +154,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     replace: '',
     also: [{ file: HEADERS, find: "RESERVED = ['ssl-client-', ", replace: 'RESERVED = [' }],
     message: /forged x-copy-of-ssl-client-subject-dn/,
-    seed: 76,
+    seed: 103,
   },
   {
     what: 'access: headers: a copy with underscores reaches the authentication service',
@@ -235,7 +236,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'not has_any(value, required.values)',
     replace: 'false',
     message: /for another value of a claim/,
-    seed: 33,
+    seed: 42,
   },
   {
     what: 'access: jwt: a prefix may be anywhere in a claim',
@@ -243,7 +244,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'sub(text, 1, #prefix) == prefix',
     replace: 'find(text, prefix, 1, true)',
     message: /for another start of a claim/,
-    seed: 33,
+    seed: 48,
   },
   {
     what: "access: jwt: one provider's key verifies the tokens of the next",
