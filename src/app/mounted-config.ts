@@ -6,6 +6,7 @@ import { entriesOf, ownValue } from '../config/schema/schema-issues.js';
 import type { ReadTemplate } from '../config/code/templates.js';
 import { normalizeLineEnds } from '../config/source/yaml-text.js';
 import { CONFIG_FOLDER, CONFIG_MAP, pathOf } from '../install/config-map.js';
+import type { ConfigParser } from './accepted/config-parser.js';
 import { parseWithSource, type SourcedConfig } from './accepted/config-source.js';
 
 /** The ConfigMap of an install, if `path` is where an install mounts it. */
@@ -15,16 +16,20 @@ export function mountedConfig(path: string, namespace: string): ConfigReviewOpti
 }
 
 /** What `loadWithSource` gives once the kubelet has written this ConfigMap to `path`. */
-export function loadConfigMap(object: Readonly<Record<string, unknown>>, path: string): SourcedConfig {
-  return parse(object, configFileOf(path));
+export function loadConfigMap(
+  object: Readonly<Record<string, unknown>>,
+  path: string,
+  parser?: ConfigParser,
+): SourcedConfig {
+  return parse(object, configFileOf(path), parser);
 }
 
-function parse(object: Readonly<Record<string, unknown>>, file: string): SourcedConfig {
+function parse(object: Readonly<Record<string, unknown>>, file: string, parser?: ConfigParser): SourcedConfig {
   const read = readerOf(object);
   const document = read(CONFIG_FILE);
   const archive = ownValue(object['binaryData'], ARCHIVE_FILE);
   const readTemplate = typeof archive === 'string' ? archiveReader(Buffer.from(archive, 'base64')) : read;
-  return parseWithSource('text' in document ? normalizeLineEnds(document.text) : '', file, readTemplate);
+  return parseWithSource('text' in document ? normalizeLineEnds(document.text) : '', file, readTemplate, parser);
 }
 
 /** Decompresses a file only when the document names it. */

@@ -4,11 +4,20 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { mountedConfig } from '../../src/app/mounted-config.js';
+import { ConfigParser } from '../../src/app/accepted/config-parser.js';
+import { loadWithSource } from '../../src/app/accepted/config-source.js';
+import { loadConfigMap, mountedConfig } from '../../src/app/mounted-config.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { configFiles } from '../support/config-files.js';
-import { checkDigest, CONFIG_FOLDER, configMap, ConfigTooLargeError, keyOf } from '../../src/install/config-map.js';
+import {
+  checkDigest,
+  CONFIG_FOLDER,
+  CONFIG_MAP,
+  configMap,
+  ConfigTooLargeError,
+  keyOf,
+} from '../../src/install/config-map.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { deployment, only, options, shipped } from './installed.js';
@@ -46,6 +55,13 @@ function mount(folder: string): string {
 describe('the ConfigMap', () => {
   it('loads inside the Pod as the same configuration', () => {
     expect(loadConfig(mount(scratch.folder('mounted')))).toEqual(shipped);
+  });
+
+  it('is not parsed again by a server that started from its mounted files', () => {
+    const folder = mount(scratch.folder('started'));
+    const parser = new ConfigParser();
+    const { config } = loadWithSource(folder, parser);
+    expect(loadConfigMap(only('ConfigMap', CONFIG_MAP), folder, parser).config).toBe(config);
   });
 
   it('holds the document byte for byte, and is rendergate.yaml whatever the document was called', () => {

@@ -7,6 +7,7 @@ import type { RenderConfig } from '../../config/render-config.js';
 import type { ReadTemplate } from '../../config/code/templates.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../load.js';
+import { ConfigParser } from './config-parser.js';
 
 /** A configuration as its author wrote it. What it inherits is left out, and comes from the release that loads it. */
 export const CONFIG_SOURCE = z.discriminatedUnion('kind', [
@@ -29,23 +30,26 @@ export interface SourcedConfig {
   readonly source?: ConfigSource | undefined;
 }
 
-/** Like `loadCheckedConfig`. Each file is read once, so the source is exactly what was parsed. */
-export function loadWithSource(path: string): SourcedConfig {
-  if (path === SHIPPED_CONFIG) return { config: loadCheckedConfig(path), source: { kind: 'shipped' } };
-  const file = configFileOf(path);
-  return parseWithSource(readOrThrow(file), file, templateReader(dirname(file)));
+export interface LoadedFile extends SourcedConfig {
+  /** The parser that has read the file. Undefined for a configuration that was built in memory. */
+  readonly parser?: ConfigParser;
 }
 
-export function parseWithSource(text: string, file: string, read: ReadTemplate): SourcedConfig {
-  const files = new Map<string, string>();
-  const record: typeof read = (name) => {
-    const known = files.get(name);
-    const found = known === undefined ? read(name) : { text: known };
-    if ('text' in found) files.set(name, found.text);
-    return found;
-  };
-  const config = parseConfig(text, file, Object.assign(record, read), compileMistakes);
-  return { config, source: { kind: 'files', file, text, files: [...files] } };
+/** Like `loadCheckedConfig`. Whoever loads repeatedly passes the same `parser`. */
+export function loadWithSource(path: string, parser?: ConfigParser): SourcedConfig {
+  const file = configFileOf(path);
+  const loaded = parseWithSource(readOrThrow(file), file, templateReader(dirname(file)), parser);
+  return path === SHIPPED_CONFIG ? { config: loaded.config, source: { kind: 'shipped' } } : loaded;
+}
+
+export function parseWithSource(
+  text: string,
+  file: string,
+  read: ReadTemplate,
+  parser = new ConfigParser(),
+): SourcedConfig {
+  const { config, files } = parser.parse(text, file, read);
+  return { config, source: { kind: 'files', file, text, files } };
 }
 
 export function objectSource(

@@ -36,7 +36,7 @@ export class FollowedConfigMap extends FollowedFile {
         this.#resourceVersion = object?.metadata.resourceVersion;
         if (object === undefined) return;
         this.ignoreFiles();
-        this.load(() => loadConfigMap(object, path), acceptedDigestOf(object));
+        this.load(() => loadConfigMap(object, path, this.parser), acceptedDigestOf(object));
       },
     });
   }

@@ -10,15 +10,17 @@ import { FollowedConfig, type FollowOptions } from './followed-config.js';
 import type { Iteration } from './iteration.js';
 import type { Candidate, Outcome } from './candidate.js';
 import { acceptedDigestIn } from '../accepted/config-digest.js';
-import { loadWithSource, type SourcedConfig } from '../accepted/config-source.js';
+import { ConfigParser } from '../accepted/config-parser.js';
+import { type LoadedFile, loadWithSource, type SourcedConfig } from '../accepted/config-source.js';
 
-export type FirstFile = SourcedConfig & { readonly iteration: Iteration };
+export type FirstFile = LoadedFile & { readonly iteration: Iteration };
 
 /**
  * Follows the configuration file, its templates and its modules. Each valid version is a generation, counted from the
  * start of the process. An invalid version leaves the configuration in use as it is.
  */
 export class FollowedFile extends FollowedConfig {
+  protected readonly parser: ConfigParser;
   #newest: Candidate | undefined;
   /** The stamps of the files at the last successful load. Undefined forces a reload. */
   #stamps: readonly string[] | undefined;
@@ -32,6 +34,7 @@ export class FollowedFile extends FollowedConfig {
     options: FollowOptions,
   ) {
     super(path, options, first?.iteration);
+    this.parser = first?.parser ?? new ConfigParser();
     this.#newest = first && { config: first.config, source: first.source, generation: 1, wasRefused: false };
     this.swap.acceptLosses(acceptedDigestIn(first?.source));
   }
@@ -78,11 +81,11 @@ export class FollowedFile extends FollowedConfig {
     this.#watch = rereadFiles({ files, reread: () => this.#reread(), log: this.options.log });
   }
 
-  /** Loading takes as long as several reviews, so it happens only after a change or while the files are invalid. */
+  /** Reads the files only if their stamps have changed, or while the files are invalid and so may name others. */
   #reread(): void {
     const stamps = watchedPaths(configFileOf(this.path), this.#newest?.config).map((file) => fingerprint('', file));
     if (isDeepStrictEqual(stamps, this.#stamps)) return;
-    this.#stamps = this.load(() => loadWithSource(this.path)) ? stamps : undefined;
+    this.#stamps = this.load(() => loadWithSource(this.path, this.parser)) ? stamps : undefined;
   }
 
   /**

@@ -8,7 +8,7 @@ import type { LeaderTasks } from '../leader-tasks.js';
 import { openReports } from '../cluster-reports.js';
 import { UsageError } from '../../util/usage-error.js';
 import type { AcceptedConfig } from '../accepted/accepted-config.js';
-import type { SourcedConfig } from '../accepted/config-source.js';
+import type { LoadedFile } from '../accepted/config-source.js';
 import type { FollowedConfig, FollowOptions } from '../iterations/followed-config.js';
 import { FollowedConfigMap } from '../iterations/followed-config-map.js';
 import { type FirstFile, FollowedFile } from '../iterations/followed-file.js';
@@ -50,7 +50,7 @@ export interface IterationParts {
  * flags. If the file cannot be loaded or started and there is no fallback, throws that error.
  */
 export async function openIterations(
-  first: SourcedConfig | Error | undefined,
+  first: LoadedFile | Error | undefined,
   flags: ConfigFlags,
   { clusterFor, client, leaderTasks, log, shared, metrics, accepted, onRejected, onOpen }: IterationParts,
 ): Promise<FollowedConfig> {

@@ -1,5 +1,6 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LogLine } from '../../support/log-lines.js';
 import { ingress } from '../../support/objects.js';
@@ -45,9 +46,9 @@ function configuration(name: string, line = GOOD): string {
   return folder;
 }
 
-async function serve(config: string): Promise<void> {
+async function serve(config: string, env = {}): Promise<void> {
   const resources = manifests(join(scratch.path, 'manifests'), [ingress('shop', 'web', {})]);
-  server = await startServe({ config, resources, output: join(scratch.path, 'out') });
+  server = await startServe({ config, resources, env, output: join(scratch.path, 'out') });
   await server.published();
 }
 
@@ -161,6 +162,24 @@ describe('a configuration of files that changes', () => {
     expect(await ready()).toContain('generation 1 is in use; generation 3');
     writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT);
     await until(async () => (await ready()).includes('[+]render-config ok: generation 2\n'));
+  });
+});
+
+describe('a configuration of files that stays the same', () => {
+  it('is parsed once, because the server answers no review during a parse', async () => {
+    const folder = configuration('config');
+    const coverage = scratch.folder('coverage');
+    await serve(folder, { NODE_V8_COVERAGE: coverage });
+    writeFileSync(join(folder, 'unrelated.txt'), 'makes the server look at its files');
+    await setTimeout(500);
+    await ready();
+    await server.stop('SIGTERM');
+    const functions = readdirSync(coverage)
+      .filter((name) => name.startsWith(`coverage-${server.pid}-`) && name.endsWith('-0.json'))
+      .flatMap((name) => JSON.parse(readFileSync(join(coverage, name), 'utf8')).result)
+      .flatMap((script) => script.functions);
+    const calls = functions.filter(({ functionName }) => functionName === 'parseConfig');
+    expect(calls.map(({ ranges }) => ranges[0].count)).toEqual([1]);
   });
 });
 
