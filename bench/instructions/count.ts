@@ -11,6 +11,7 @@ import { directoryWith } from '../throughput-rows.js';
 /** They open the connections to the Pods and fill HAProxy's pools. */
 const WARM_UP_REQUESTS = 100;
 const START_MS = 120_000;
+const EXIT_MS = 2000;
 /** With one thread, none spins on a lock. HAProxy accepts this only in its first section. */
 const FIRST_SECTION = 'global\n  nbthread 1\n';
 /** Each server gets its one probe at the start, instead of during the count. */
@@ -45,7 +46,7 @@ export async function instructionsPerRequest(requests: Requests): Promise<number
   try {
     const deadline = Date.now() + START_MS;
     while (!(await client.isAnswered())) {
-      if (proxy.exitCode !== null || Date.now() > deadline) throw new Error(`HAProxy does not answer: ${said}`);
+      if (proxy.exitCode !== null || Date.now() > deadline) throw new Error('HAProxy does not answer');
       await setTimeout(100);
     }
     await command('instrumentation', 'on');
@@ -54,6 +55,12 @@ export async function instructionsPerRequest(requests: Requests): Promise<number
     await client.send(requests.count);
     await command('dump');
     return totalIn(`${profile}.1`) / requests.count;
+  } catch (error) {
+    // A client notices the end of HAProxy before this process is told of it.
+    await Promise.race([closed, setTimeout(EXIT_MS)]);
+    const end = proxy.exitCode ?? proxy.signalCode;
+    const state = end === null ? 'is still running' : `ended with ${end}`;
+    throw new Error(`the instructions were not counted. HAProxy ${state}, and wrote: ${said}`, { cause: error });
   } finally {
     client.close();
     proxy.kill('SIGKILL');
