@@ -1,13 +1,13 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { apiClient } from '../../app/startup/kube-options.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { warn } from '../../input/summary.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
-import { openClusterView, renderedView, withCaveat } from '../live/cluster-view.js';
+import { renderedView, withCaveat } from '../live/cluster-view.js';
 import type { LocalRender } from '../live/local-render.js';
 import { readsInstall, type ViewOptions } from '../live/view-options.js';
+import { openCurrentView } from './current-view.js';
 import { type ClientRequest, parseRequest, type RequestOptions } from './parse-request.js';
 import { printableJson, type Report } from './report.js';
 import { ViewTraffic } from './reported-traffic.js';
@@ -17,10 +17,7 @@ export interface ExplainOptions extends ViewOptions, Partial<RequestOptions> {
   readonly output: 'text' | 'json';
 }
 
-type Result = Report & { readonly gaps: ReadonlySet<string> | undefined; readonly isPending?: boolean };
-
-/** The leader writes a route report about a second after the proxies have the change. */
-const REREAD = { times: 3, afterMs: 1_000 };
+type Result = Report & { readonly gaps: ReadonlySet<string> | undefined };
 
 /** The exit code is that of the report, or 2 if nothing was rendered. */
 export async function explain(object: string | undefined, options: ExplainOptions): Promise<void> {
@@ -59,24 +56,15 @@ async function resultFor(object: string | undefined, options: ExplainOptions): P
 async function ofRequest(request: ClientRequest, options: ExplainOptions): Promise<Result | undefined> {
   if (readsInstall(options)) {
     const client = await apiClient(options);
-    return ofCurrentReports(client, request, options).finally(() => client.close());
+    return ofInstall(client, request, options).finally(() => client.close());
   }
   const { viewOfRender } = await import('../live/local-render.js');
   return ofRender(options, async (render) => reportOnRequest(await viewOfRender(render), request));
 }
 
-/** Gives the install a moment to report a change that was just applied. */
-async function ofCurrentReports(client: ApiClient, request: ClientRequest, options: ExplainOptions): Promise<Result> {
-  for (let rereads = 0; ; rereads++) {
-    const result = await ofInstall(client, request, options);
-    if (result.isPending !== true || rereads === REREAD.times) return result;
-    await delay(REREAD.afterMs);
-  }
-}
-
 /** Reports lack the values that are in no object, such as those of settings. Only a render has them. */
 async function ofInstall(client: ApiClient, request: ClientRequest, options: ExplainOptions): Promise<Result> {
-  const view = withCaveat(await openClusterView(client, options));
+  const view = withCaveat(await openCurrentView(client, options));
   const traffic = new ViewTraffic(view);
   const report = await reportOnRequest(view, request, traffic);
   if (!traffic.lacksValues || view.namespace !== undefined) return { ...report, gaps: view.gaps };

@@ -9,21 +9,12 @@ import { type ExplainedEntryPoint, explainRequest } from './request.js';
 
 type Row = readonly [label: string, text: string];
 
-interface RequestReport extends Report {
-  /** The answer comes from an earlier revision of an object. */
-  readonly isPending: boolean;
-}
-
 /** The text shows this many items of a list. JSON has them all. */
 const MAX_LISTED = 10;
 const LABEL_WIDTH = 13;
 
 /** The exit code is 0 if an entry point forwards or redirects the request, and 2 if a rule that was not read may. */
-export async function reportOnRequest(
-  view: View,
-  request: ClientRequest,
-  traffic?: ViewTraffic,
-): Promise<RequestReport> {
+export async function reportOnRequest(view: View, request: ClientRequest, traffic?: ViewTraffic): Promise<Report> {
   const all = await explainRequest(view, request, traffic);
   const answering = all.filter(({ answer }) => answer !== undefined);
   const entryPoints = answering.length > 0 ? answering : all;
@@ -48,7 +39,6 @@ export async function reportOnRequest(
     json: { request: { method, url, headers: headers.map(([name]) => name), source }, entryPoints },
     lines: lines.map(printable),
     exitCode: isUnknown ? 2 : isServed ? 0 : 1,
-    isPending: entryPoints.some(({ pending }) => pending),
   };
 }
 

@@ -36,7 +36,7 @@ export async function routeTable(view: View): Promise<RouteTable> {
 export async function examine(
   view: View,
 ): Promise<{ readonly table: RouteTable; readonly findings: readonly ObjectFinding[] }> {
-  const objects = view.parts.flatMap(({ namespace, objects }) => objects.map((object) => ({ ...object, namespace })));
+  const objects = objectsOf(view);
   const backends = objects.flatMap(({ routes }) => routes.flatMap((route) => route.backends));
   const services = backends.filter(({ servers }) => servers.ports !== undefined).map(({ service }) => service);
   const [endpoints = listedEndpoints, ...compared] = await Promise.all([
@@ -54,6 +54,22 @@ export async function examine(
     table: { source: view.live === undefined ? 'render' : 'reports', routes, gaps: [...view.gaps] },
     findings: findings.filter(({ severity }) => severity !== 'unserved'),
   };
+}
+
+/** The objects that are new, changed or deleted since their report, as "Kind namespace/name". Needs the right to list them. */
+export async function unpublishedObjects(view: View): Promise<ReadonlySet<string>> {
+  const objects = objectsOf(view);
+  const withoutGaps = { ...view, gaps: new Set<string>() };
+  const compared = await Promise.all(view.sources.map((source) => compare(withoutGaps, source, objects)));
+  const changed = compared.flatMap(({ comparisons, rows }) => [
+    ...[...comparisons].flatMap(([object, { difference }]) => (difference === undefined ? [] : object)),
+    ...rows.map(({ object }) => object),
+  ]);
+  return new Set(changed.map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`));
+}
+
+function objectsOf({ parts }: View): readonly Reported[] {
+  return parts.flatMap(({ namespace, objects }) => objects.map((object) => ({ ...object, namespace })));
 }
 
 /** Those of an object that has changed since may no longer apply. */

@@ -145,11 +145,22 @@ describe('with an install', () => {
     expect((await run('explain', '--url', 'http://blog.test/')).stdout).toMatch(/pending +the install has not/);
   });
 
-  it('explains a change that was just applied, although its report comes a moment later', async () => {
-    await install.publish([OBJECTS]);
+  const others = OBJECTS.filter(({ metadata }) => metadata.name !== 'blog');
+  const blog = (annotations) => site('blog', 'web', annotations, 'blog');
+  const news = (path, generation = 1) => {
+    const object = ingress('blog', 'news', { rules: [rule('blog.test', ['Prefix', path, 'web'])] });
+    return { ...object, metadata: { ...object.metadata, generation } };
+  };
+  it.each([
+    ["a change of the rule's object", [blog()], [blog({ 'allow-source-range': '10.0.0.0/8' })], 'allow list'],
+    ['a change of another object', [blog(), news('/old')], [blog(), news('/news', 2)], /rule +Ingress blog\/news/],
+    ['a new object', [blog()], [blog(), news('/news')], /rule +Ingress blog\/news/],
+    ['a first object for the host', [], [blog()], /rule +Ingress blog\/blog/],
+    ['a deletion', [blog(), news('/news')], [blog()], /rule +Ingress blog\/blog/],
+  ])('explains %s, although its report comes a moment later', async (_, before, after, expected) => {
+    await install.publish([[...others, ...before]]);
     const earlier = install.reports;
-    const others = OBJECTS.filter(({ metadata }) => metadata.name !== 'blog');
-    await install.publish([[...others, site('blog', 'web', { 'allow-source-range': '10.0.0.0/8' }, 'blog')]]);
+    await install.publish([[...others, ...after]]);
     const later = install.reports;
     install.reports = earlier;
     // This runs after each answer has been chosen.
@@ -158,10 +169,19 @@ describe('with an install', () => {
       return false;
     };
 
-    const { stdout } = await run('explain', '--url', 'http://blog.test/');
+    const { stdout } = await run('explain', '--url', 'http://blog.test/news');
 
-    expect(stdout).toContain('allow list');
-    expect(stdout).not.toContain('pending');
+    expect(stdout).toMatch(expected);
+    expect(stdout).not.toMatch(/pending|unverified/);
+  });
+
+  it('names an unpublished object that can change an explanation', async () => {
+    await install.publish([OBJECTS]);
+    replace('news', news('/news'));
+    expect(await run('explain', '--url', 'http://blog.test/news')).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^This answer is unverified:\n.*not published.*Ingress blog\/news/),
+    });
   });
 
   it('shows the same as a render of the objects, and takes values and endpoints from the cluster', async () => {
