@@ -12,10 +12,9 @@ const KEYWORDS = new Set(
   x-kubernetes-list-type x-kubernetes-list-map-keys`.split(/\s+/),
 );
 
-const releases = ['.', 'v1.7'].map((directory) => {
+const releases = ['v1.6', '.'].map((directory) => {
   const cwd = new URL(`../test/conformance/gateway/${directory}`, import.meta.url);
-  const env = { ...process.env, GOTOOLCHAIN: 'go1.27.3' };
-  return JSON.parse(execFileSync('go', ['mod', 'download', '-json', MODULE], { cwd, env }));
+  return JSON.parse(execFileSync('go', ['mod', 'download', '-json', MODULE], { cwd }));
 });
 
 /** The JSON of each distinct schema, with its position. */

@@ -122,7 +122,7 @@ describe('the generated schemas', () => {
 
   it('are those of the versions that the conformance suites pin', () => {
     const read = (path: string): string => readFileSync(join(packageRoot(), path), 'utf8');
-    const versions = ['.', 'v1.7'].map(
+    const versions = ['v1.6', '.'].map(
       (directory) => /sigs.k8s.io\/gateway-api (v\S+)/.exec(read(`test/conformance/gateway/${directory}/go.mod`))?.[1],
     );
     expect(read('src/input/gateway/crd-schemas.json')).toContain(`gateway-api ${versions.join(' and ')} (`);

@@ -6,22 +6,21 @@ import { PROJECT_ROOT } from '../../support/project.js';
 const API_MODULE = 'sigs.k8s.io/gateway-api';
 export const SUITE_MODULE = `${API_MODULE}/conformance`;
 
-/** Each release has a go.mod of its own. The go command downloads a toolchain that is named here. */
+/** Each release has a go.mod of its own. */
 const RELEASES: Readonly<Record<string, Release>> = {
-  '1.6': { directory: '.', echo: `${SUITE_MODULE}/echo-basic`, env: {} },
-  '1.7': { directory: 'v1.7', echo: `${API_MODULE}-conformance-images/echo-basic`, env: { GOTOOLCHAIN: 'go1.27.3' } },
+  '1.7': { directory: '.', echo: `${API_MODULE}-conformance-images/echo-basic` },
+  '1.6': { directory: 'v1.6', echo: `${SUITE_MODULE}/echo-basic` },
 };
 
 interface Release {
   readonly directory: string;
   /** The package of the echo server. */
   readonly echo: string;
-  readonly env: NodeJS.ProcessEnv;
 }
 
 /** The release that the variable GATEWAY_API selects. */
 export function gatewayRelease(): Release {
-  const release = RELEASES[process.env['GATEWAY_API'] ?? '1.6'];
+  const release = RELEASES[process.env['GATEWAY_API'] ?? '1.7'];
   if (release === undefined) throw new Error(`GATEWAY_API must be ${Object.keys(RELEASES).join(' or ')}`);
   return release;
 }
@@ -32,10 +31,10 @@ export function go(args: readonly string[], env: NodeJS.ProcessEnv = {}): string
   const { status, stdout, stderr, error } = spawnSync('go', args, {
     cwd: join(PROJECT_ROOT, 'test/conformance/gateway', release.directory),
     encoding: 'utf8',
-    env: { ...process.env, GOWORK: 'off', ...release.env, ...env },
+    env: { ...process.env, GOWORK: 'off', ...env },
   });
   if (error !== undefined)
-    throw new Error(`The Gateway API's CRDs and tests need Go 1.26 or newer on the PATH (${error.message})`);
+    throw new Error(`The Gateway API's CRDs and tests need Go 1.27 or newer on the PATH (${error.message})`);
   if (status !== 0) throw new Error(`go ${args.join(' ')} failed:\n${stdout}${stderr}`);
   return stdout;
 }

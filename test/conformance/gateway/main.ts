@@ -14,7 +14,7 @@ const REPORT = join(PROJECT_ROOT, 'gateway-conformance-report.yaml');
 const USAGE = `Usage: npm run conformance:gateway -- [OPTION...] [TEST...]
 
 Runs the HTTP, GRPC, TLS and TCP profiles of the Gateway API conformance suite against a Helm install in a temporary
-cluster, with the CRDs of the experimental channel. It needs root, Go 1.26 and \`npm run e2e:setup\`.
+cluster, with the CRDs of the experimental channel. It needs root, Go 1.27 and \`npm run e2e:setup\`.
 
   TEST               run only the named tests, such as HTTPRouteWeight
   --core             run only the core tests, and any that are named, with the CRDs of the standard channel
@@ -22,7 +22,7 @@ cluster, with the CRDs of the experimental channel. It needs root, Go 1.26 and \
   --set KEY=VALUE    set a value of the chart (repeatable)
   --suite-flag=FLAG  pass a flag to the suite, such as -debug or -fail-fast (repeatable)
 
-GATEWAY_API=1.7 selects the suite and the CRDs of that release, instead of 1.6.
+GATEWAY_API=1.6 selects the suite and the CRDs of that release, instead of 1.7.
 
 The exit code is 1 if a test fails or a core or named test does not run, and 2 if the suite cannot start.`;
 

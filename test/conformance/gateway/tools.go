@@ -5,5 +5,5 @@ package tools
 
 import (
 	_ "sigs.k8s.io/gateway-api/conformance"
-	_ "sigs.k8s.io/gateway-api/conformance/echo-basic"
+	_ "sigs.k8s.io/gateway-api-conformance-images/echo-basic"
 )

@@ -54,7 +54,7 @@ function findTool(name: string, ...folders: string[]): string | undefined {
 
 export const HOW_TO_GET =
   'point KUBEBUILDER_ASSETS to a folder with etcd, kube-apiserver and kubectl, or run ' +
-  '`npm run e2e:setup`, which installs them with micromamba, or else builds them with Go 1.24 or newer (about ten minutes)';
+  '`npm run e2e:setup`, which installs them with micromamba, or else builds them with Go 1.27 or newer (about ten minutes)';
 
 /** As `findAssets`, but throws with instructions if the programs are missing. */
 export function requireAssets(): Assets {
@@ -112,7 +112,7 @@ function buildAssets(): Assets {
 function buildIn(name: string, requirements: string, packages: readonly string[], options: readonly string[]): void {
   const folder = join(cacheFolder(), name);
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'go.mod'), `module assets\n\ngo 1.24.0\n\n${requirements}`);
+  writeFileSync(join(folder, 'go.mod'), `module assets\n\ngo 1.27.0\n\n${requirements}`);
   const imports = packages.map((path) => `\t_ "${path}"\n`).join('');
   writeFileSync(join(folder, 'tools.go'), `//go:build tools\n\npackage assets\n\nimport (\n${imports})\n`);
   go(folder, ['mod', 'tidy']);

@@ -1,13 +1,13 @@
 module rendergate.dev/test/http3-client
 
-go 1.26.0
+go 1.27.0
 
-require github.com/quic-go/quic-go v0.66.0
+require github.com/quic-go/quic-go v0.67.0
 
 require (
 	github.com/quic-go/qpack v0.6.0 // indirect
-	golang.org/x/crypto v0.54.0 // indirect
-	golang.org/x/net v0.56.0 // indirect
-	golang.org/x/sys v0.47.0 // indirect
-	golang.org/x/text v0.40.0 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )
