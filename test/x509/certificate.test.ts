@@ -1,37 +1,45 @@
-import { rootCertificates } from 'node:tls';
-import { readCommonCertificate } from '../../src/x509/common-form.js';
-import { parseCertificate, parseWithOpenssl } from '../../src/x509/certificate.js';
-import { certificate, certificateDer, ec, pem, rsa } from '../support/x509-builder.js';
+import { parseCertificate } from '../../src/x509/certificate.js';
+import { inspectPem } from '../../src/x509/pem.js';
+import { certificate, ec, privateKey, rsa } from '../support/x509-builder.js';
 
-const CA = { '551d13': '30030101ff', '551d0e': `0414${'ab'.repeat(20)}`, '551d23': `30168014${'ab'.repeat(20)}` };
+const RSA = rsa(2048);
 
-/** Compares the texts that are read without OpenSSL, and returns their number. */
-function compare(texts: readonly string[]): number {
-  const common = texts.filter((text) => readCommonCertificate(text) !== undefined);
-  for (const text of common) expect({ text, ...parseCertificate(text) }).toEqual({ text, ...parseWithOpenssl(text) });
-  return common.length;
-}
+it('describes a certificate, and says whether a key in the same text is its own', () => {
+  const keys = ec();
+  const text = certificate(keys, { subject: '*.A.test', extensions: { '551d13': '30030101ff' } });
 
-test.each([
-  ['an ECDSA server', certificateDer(ec(), { issuer: 'Some, Inc.', extensions: { '551d13': '3000' } })],
-  ['an RSA CA', certificateDer(rsa(512), { subject: '*.A.test', extensions: CA })],
-])('%s certificate is described as by OpenSSL, whichever bit is changed', (_title, der) => {
-  expect(compare([pem('CERTIFICATE', der)])).toBe(1);
-  const changed = Array.from({ length: der.length * 8 }, (_, bit) =>
-    pem('CERTIFICATE', Buffer.from(der.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)))),
-  );
-  expect(compare(changed)).toBeGreaterThan(100);
+  expect(parseCertificate(text)).toEqual({
+    names: ['*.a.test'],
+    keyType: 'ec',
+    subject: 'CN=*.A.test',
+    issuer: 'CN=issuer',
+    isCa: true,
+    notBefore: expect.any(Number),
+    notAfter: expect.any(Number),
+  });
+  expect(parseCertificate(text + privateKey(keys)).keyMatches).toBe(true);
+  expect(parseCertificate(text + privateKey(ec())).keyMatches).toBe(false);
+  expect(parseCertificate(text.slice(0, 200))).toBeUndefined();
 });
 
-test('variants of the PEM encoding are described as by OpenSSL', () => {
-  const text = certificate(ec());
-  const inserted = ['\n', '\r\n', '\r', ' ', '=', '-', 'A'].flatMap((extra) =>
-    Array.from({ length: text.length + 1 }, (_, at) => text.slice(0, at) + extra + text.slice(at)),
-  );
-  expect(compare([text.trimEnd(), text.replaceAll('\n', '\r\n')])).toBe(2);
-  expect(compare(inserted)).toBeGreaterThan(100);
+it.each([
+  ['RSA 1024', rsa(1024), 80],
+  ['RSA 2048', RSA, 112],
+  ['P-256', ec(), 128],
+  ['P-384', ec('P-384'), 192],
+])('counts the bits of security of a key of %s', (_title, keys, bits) => {
+  expect(inspectPem(certificate(keys)).keyStrength).toBe(bits);
 });
 
-test("Node's root certificates are described as by OpenSSL", () => {
-  expect(rootCertificates.map((root) => parseCertificate(root))).toEqual(rootCertificates.map(parseWithOpenssl));
+it.each([
+  ['md5', 39],
+  ['sha1', 63],
+  ['ecdsa-sha1', 63],
+  ['pss-sha1', 63],
+  ['sha224', 112],
+  ['ecdsa-sha256', 128],
+  ['sha384', 192],
+  ['pss-sha256', 128],
+])('counts those of a signature with %s', (signature, bits) => {
+  expect(inspectPem(certificate(RSA, { signature })).signatureStrength).toBe(bits);
 });
