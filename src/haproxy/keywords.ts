@@ -40,7 +40,7 @@ const KEYWORDS = {
     'proxy playground': 'defaults frontend listen',
     'separable playground': 'userlist',
     indirect: 'acme crt-store',
-    playground: 'cache global http-errors peers resolvers ring',
+    playground: 'cache global http-errors http-hardening peers resolvers ring',
     none: 'fcgi-app log-forward mailers program traces',
   },
   directive: {
@@ -58,7 +58,8 @@ const KEYWORDS = {
       tune.rcvbuf.server
       tune.stick-counters`,
     playground: `.alert .elif .else .endif .if accepted_payload_size acl balance bind capture cpu-map daemon declare
-      default-server default_backend error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
+      default-server default_backend delete-underscore-in-header-name delete-underscore-in-trailer-name
+      error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
       force-persist group guid h1-case-adjust hold http-after-response http-check http-error http-request http-response
       httpclient.ssl.verify id ignore-persist log log-format log-format-sd master-worker max-age max-object-size
       maxsslconn maxsslrate monitor nameserver option parse-resolv-conf peer process-vary quic-initial rate-limit redirect
