@@ -1,12 +1,12 @@
 # Prepares buildah for the tests of the image, and creates $work. Source it as root from the root of the project.
 # It needs no container registry: the base images localhost/node-base and localhost/haproxy-base are stand-ins made from
-# debootstrap, conda-forge's Node and Debian's HAProxy. Delete the cache directory to update them.
+# debootstrap, this machine's official Node.js and Debian's HAProxy. Delete the cache directory to update them.
 umask 022
 
-cache=/var/cache/rendergate/image
 debian=trixie
-node=24
+node=26
 haproxy=3.4
+cache=/var/cache/rendergate/image-$debian-node-$node-haproxy-$haproxy
 
 fail() {
   echo "image: $*" >&2
@@ -32,9 +32,10 @@ choose_driver() {
 }
 
 make_bases() {
-  type -P micromamba >/dev/null || fail "install micromamba, which downloads Node $node from conda-forge"
-  micromamba create --quiet -y -p "$work/node" -c conda-forge "nodejs=$node"
-  debootstrap --variant=minbase --include=ca-certificates $debian "$work/debian" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"} >"$work/log" ||
+  local official
+  official=$(node -p "process.config.variables.node_shared || !process.version.startsWith('v$node.') ? '' : path.dirname(path.dirname(process.execPath))")
+  [ -n "$official" ] || fail "put the official build of Node.js $node first on PATH, which the real image has too"
+  debootstrap --variant=minbase --include=ca-certificates,libatomic1 $debian "$work/debian" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"} >"$work/log" ||
     fail "debootstrap failed: $(tail "$work/log")"
   rm "$work"/debian/var/cache/apt/archives/*.deb
 
@@ -42,8 +43,8 @@ make_bases() {
   base=$(buildah from scratch)
   root=$(buildah mount "$base")
   cp -a "$work/debian/." "$root/"
-  # The Dockerfile copies only the node binary. Unlike the official one, conda-forge's needs libraries from ../lib.
-  cp -a "$work"/node/lib/*.so* "$root/usr/local/lib/"
+  # Only the Node.js image has this library.
+  rm "$root"/usr/lib/*-linux-gnu/libatomic.so*
   # This binary names its loader and libraries by their absolute paths.
   program=$(scripts/with-haproxy-$haproxy.sh sh -c 'command -v haproxy')
   mkdir -p "$root${program%/*}"
@@ -52,8 +53,10 @@ make_bases() {
   buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$base"
   buildah commit --quiet "$base" localhost/haproxy-base
 
-  cp -a "$work"/node/bin/{node,npm,npx} "$root/usr/local/bin/"
-  cp -a "$work/node/lib/node_modules" "$root/usr/local/lib/"
+  (cd "$work/debian" && cp -a --parents usr/lib/*-linux-gnu/libatomic.so* "$root/")
+  cp -a "$official"/bin/{node,npm,npx} "$root/usr/local/bin/"
+  mkdir "$root/usr/local/lib/node_modules"
+  cp -a "$official/lib/node_modules/npm" "$root/usr/local/lib/node_modules/"
   buildah commit --quiet "$base" localhost/node-base
 }
 
