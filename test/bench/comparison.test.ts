@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compared, comparedMemory, withRepeat } from '../../bench/comparison.js';
 import { chartOf } from '../../bench/headline/chart.js';
 import { COMPARISONS, nameOf } from '../../bench/headline/comparisons.js';
@@ -28,9 +28,9 @@ describe('a compared row', () => {
     expect(timing([0.7, 0.8, 0.8, 0.85], { atLeast: 0.9 }).ok).toBe(false);
   });
 
-  it('tells 30% from no difference, while each sample varies by 20%', () => {
+  it('tells 30% from no difference, while each sample varies by 20%', async () => {
     const percents = fc.array(fc.integer({ min: 80, max: 120 }), { minLength: 40, maxLength: 40 });
-    for (const [noise, theirs] of fc.sample(fc.noBias(fc.tuple(percents, percents)), { seed: 1, numRuns: 200 })) {
+    for (const [noise, theirs] of await fc.sample(fc.noBias(fc.tuple(percents, percents)), { seed: 1, numRuns: 200 })) {
       const passes = (factor) =>
         compared('time', { ours: noise.map((ms) => factor * ms), theirs, unit: 'ms' }, { atMost: 1.1 }, '').ok;
       expect([passes(1), passes(1.3)]).toEqual([true, false]);

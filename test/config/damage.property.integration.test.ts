@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Document, isCollection, isScalar, isSeq, type Pair, parseDocument, visit } from 'yaml';
@@ -71,9 +71,9 @@ describe('the shipped document', () => {
     expect(parseConfig(SHIPPED, 'rendergate.yaml', readTemplate).components).toHaveLength(43);
   });
 
-  it('with one to three fields damaged loads, or each mistake has a place in it', () => {
+  it('with one to three fields damaged loads, or each mistake has a place in it', async () => {
     const damage = fc.tuple(fc.nat(400), fc.constantFrom(...DAMAGES));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 3 }), (damages) => {
         loadsOrTells(damaged(damages));
       }),
@@ -81,7 +81,7 @@ describe('the shipped document', () => {
     );
   });
 
-  it('with characters damaged loads, or each mistake has a place in it', () => {
+  it('with characters damaged loads, or each mistake has a place in it', async () => {
     const piece = fc.constantFrom(
       '',
       ' ',
@@ -105,7 +105,7 @@ describe('the shipped document', () => {
       '? ',
     );
     const damage = fc.record({ at: fc.nat(SHIPPED.length), length: fc.nat(6), piece });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 3 }), (damages) => {
         loadsOrTells(
           damages.reduce(

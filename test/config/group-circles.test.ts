@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { groupCircles, type GroupUse } from '../../src/config/checks/group-circles.js';
 
@@ -39,10 +39,10 @@ describe('groupCircles', () => {
     expect(circles('a: b c', 'b: a', 'c: a')).toHaveLength(2);
   });
 
-  it('finds one whenever no order of the groups is possible', () => {
+  it('finds one whenever no order of the groups is possible', async () => {
     const names = ['a', 'b', 'c', 'd', 'e'];
     const line = fc.record({ group: fc.constantFrom(...names), consumes: fc.subarray(names, { maxLength: 2 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 7 }), (components) => {
         const found = circles(...components.map(({ group, consumes }) => `${group}: ${consumes.join(' ')}`));
         expect(found.length > 0).toBe(!hasOrder(components));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { isMap, isScalar, isSeq, parseDocument, type Node, type Pair, visit } from 'yaml';
 
@@ -121,9 +121,9 @@ const DAMAGES: readonly Damage[] = [
   },
 ];
 
-it('whatever is damaged, a document loads or each mistake has a line of the file', () => {
+it('whatever is damaged, a document loads or each mistake has a line of the file', async () => {
   const lines = GOOD.split('\n').length * 3;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(500), fc.nat(DAMAGES.length - 1), fc.nat(500), fc.nat(DAMAGES.length - 1), (a, how, b, more) => {
       const text = pairsOf(pairsOf(GOOD).damage(a, how)).damage(b, more);
       for (const { line, column, message } of mistakesOf(text)) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isMap, isScalar, parseDocument, stringify, type Scalar } from 'yaml';
 
 import { parseConfig, type TemplateMistake } from '../../src/config/parse-config.js';
@@ -111,9 +111,9 @@ it('a mistake in a template file has its place there, and is told with those of 
   ]);
 });
 
-it('every visible character of a block scalar is found where it stands in the file', () => {
+it('every visible character of a block scalar is found where it stands in the file', async () => {
   const line = fc.string({ unit: fc.constantFrom('a', 'b', '  ', ' ', '#', ':', '%'), maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 8 }), fc.constantFrom('BLOCK_LITERAL', 'BLOCK_FOLDED'), (lines, type) => {
       const text = `x${lines.join('\n')}\n`;
       const file = stringify({ deep: { er: text } }, { defaultStringType: type as 'BLOCK_LITERAL', indent: 3 });

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { refKey } from '../../src/render/protocol/keys.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import '../support/seeded-fast-check.js';
@@ -77,16 +77,16 @@ it.each<[string, Family]>(Object.entries(FAMILIES))(
   async (_, { states, twoSteps }) => {
     const names = ['nothing', ...Object.keys(states)];
     const pairs = names.flatMap((from, at) => names.slice(at + 1).map((to) => [from, to] as const));
-    const [chosen = []] = fc.sample(fc.shuffledSubarray(pairs, { minLength: pairs.length }), 1);
-    const shuffled = (objects: readonly object[], index: number): object[] =>
-      fc.sample(fc.shuffledSubarray([...objects], { minLength: objects.length }), index + 1)[index] ?? [];
+    const [chosen = []] = await fc.sample(fc.shuffledSubarray(pairs, { minLength: pairs.length }), 1);
+    const shuffled = async (objects: readonly object[], index: number): Promise<object[]> =>
+      (await fc.sample(fc.shuffledSubarray([...objects], { minLength: objects.length }), index + 1))[index] ?? [];
 
     for (const [index, pair] of chosen.slice(0, PAIRS_PER_FAMILY).entries()) {
       for (const [from = '', to = ''] of [pair, pair.toReversed()]) {
         const change = `${from} > ${to}`;
         await reset(states[from] ?? []);
 
-        const denials = await commit(shuffled(states[to] ?? [], index));
+        const denials = await commit(await shuffled(states[to] ?? [], index));
 
         const unexpected = denials.filter((denial) => !(twoSteps?.test(change) && denial.includes('use two steps')));
         expect({ change, unexpected }).toEqual({ change, unexpected: [] });

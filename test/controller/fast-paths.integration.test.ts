@@ -1,5 +1,5 @@
 // The frontends skip work that a request does not need. This compares them with copies that never skip it.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { backendRef, gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite } from './gateway-support.js';
 import { ingress, rule, service } from '../support/objects.js';
@@ -71,7 +71,7 @@ const anyPath = fc
 const anyHeaderName = fc
   .tuple(
     oneOf('x-forwarded-for', 'x-forwarded-proto', 'x-forwarded-host', 'x-real-ip', 'forwarded', 'ssl-client-verify'),
-    fc.infiniteStream(oneOf('-', '-', '_', '.')),
+    fc.iterator(oneOf('-', '-', '_', '.')),
     oneOf('', '', '', 'x'),
   )
   .chain(([name, separators, end]) => {
@@ -109,7 +109,7 @@ const requests: Ask[] = [
     ),
   ),
   ...PATHS.map((path) => ({ host: 'a.test', method: 'OPTIONS', path })),
-  ...fc.sample(anyRequest, { seed: SEED, numRuns: REQUESTS }),
+  ...(await fc.sample(anyRequest, { seed: SEED, numRuns: REQUESTS })),
 ];
 
 /** Shows the origin what the rules of a tenant or an operator would see. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   backendRef,
@@ -71,7 +71,7 @@ const anyGateway = fc.record({
   routes: fc.array(anyRoute, { minLength: 4, maxLength: 16 }),
   requests: fc.array(anyRequest, { minLength: 150, maxLength: 150 }),
 });
-const samples = fc.sample(anyGateway, { seed: SEED, numRuns: GATEWAYS, unbiased: true }).map((sample, at) => ({
+const samples = (await fc.sample(anyGateway, { seed: SEED, numRuns: GATEWAYS, unbiased: true })).map((sample, at) => ({
   ...sample,
   name: `g${at}`,
   routes: sample.routes.map((route, index): Route => ({ ...route, name: `g${at}-r${index}` })),

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { codeBlocks } from '../docs/pages.js';
 import { freePorts } from '../support/free-ports.js';
 import { secret } from '../support/objects.js';
@@ -71,7 +71,7 @@ const locationsOf = (matches: string[], maxLength: number) =>
 const rarely = (text: string) => fc.constantFrom(text, '', '', '', '', '', '', '', '', '');
 const lines = (...parts: fc.Arbitrary<string | string[]>[]) => fc.tuple(...parts).map((all) => all.flat().join('\n'));
 const seed = Number(process.env.SNIPPET_SEED ?? 1);
-const locationCases = fc.sample(
+const locationCases = await fc.sample(
   fc.record({
     server: lines(some([...HEADERS, ...PROXY], 4), locationsOf(LOCATIONS, 6), rarely('return 302 /x;')),
     configuration: lines(some([...HEADERS, ...PROXY], 5), rarely('return 200 all;')),
@@ -140,13 +140,13 @@ const stepCases = [
   { server: [...STEPS, ...FIXED].join('\n'), configuration: LOCATION_STEPS.join('\n') },
   { server: '', configuration: 'more_set_headers "X-Policy src https://a.test";' },
   { server: FIXED.join('\n'), configuration: [...STEPS, ...LOCATION_STEPS].join('\n') },
-  ...fc.sample(
+  ...(await fc.sample(
     fc.record({
       server: lines(some(STEPS, 5), some(ADDRESSES, 2), some(FIXED, 3)),
       configuration: lines(some([...STEPS, 'add_header X-A top;'], 6), some(LOCATION_STEPS, 2), some(ADDRESSES, 2)),
     }),
     { seed, numRuns: 8 },
-  ),
+  )),
 ].map((one) => ({ ...one, paths: [], nested: [] }));
 const cases = [...locationCases, ...stepCases];
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type * as Directives from '../../src/controller/features/nginx-snippets/directives.js';
 import type { ParseContext } from '../../src/controller/values/annotation.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
@@ -81,7 +81,7 @@ const statement = fc.oneof(
   words('location', modifier, path, '{', fc.oneof(words(''), header), reply, '}'),
 );
 
-it('the parser accepts or rejects any text, and never fails otherwise', () => {
+it('the parser accepts or rejects any text, and never fails otherwise', async () => {
   const valid = fc.array(fc.oneof(statement, reply), { maxLength: 4 }).map((all) => all.join('\n'));
   const insertion = fc.oneof(piecesOf([...PIECES, '\0', '\r', '\ud800', '$'], 2), fc.string({ unit: 'binary' }));
   const damaged = fc
@@ -90,15 +90,15 @@ it('the parser accepts or rejects any text, and never fails otherwise', () => {
       ([text, at, cut, added]) =>
         text.slice(0, at % (text.length + 1)) + added + text.slice((at % (text.length + 1)) + cut),
     );
-  const verdicts = fc.sample(fc.oneof(valid, damaged), { seed, numRuns: 4000 }).map(isAccepted);
+  const verdicts = (await fc.sample(fc.oneof(valid, damaged), { seed, numRuns: 4000 })).map(isAccepted);
   expect(new Set(verdicts)).toEqual(new Set([true, false]));
 });
 
-const statements = fc.sample(statement, { seed, numRuns: 1500 }).filter(isAccepted);
+const statements = (await fc.sample(statement, { seed, numRuns: 1500 })).filter(isAccepted);
 const snippets = Array.from({ length: statements.length >> 3 }, (_, at) =>
   statements.slice(8 * at, 8 * at + 8).join('\n'),
 );
-const texts = fc.sample(piecesOf(PIECES), { seed, numRuns: 60 }).map((text) => `<${text}>`);
+const texts = (await fc.sample(piecesOf(PIECES), { seed, numRuns: 60 })).map((text) => `<${text}>`);
 
 const application = await startApplication();
 const random = snippets.map((text, at) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeyMap } from '../../src/graph/key-map.js';
 import { PagedList } from '../../src/graph/paged-list.js';
 
@@ -10,8 +10,8 @@ const commits = (largest: number) =>
   });
 
 describe('a committed list of nodes', () => {
-  it('reads like an array at every generation, however later ones change it', () => {
-    fc.assert(
+  it('reads like an array at every generation, however later ones change it', async () => {
+    await fc.assert(
       fc.property(commits(600), (all) => {
         const generations: { list: PagedList<number>; model: (number | undefined)[] }[] = [
           { list: PagedList.empty(), model: [] },
@@ -35,8 +35,8 @@ describe('a committed list of nodes', () => {
 });
 
 describe('a committed map of keys', () => {
-  it('reads like a Map at every generation, however later ones change it', () => {
-    fc.assert(
+  it('reads like a Map at every generation, however later ones change it', async () => {
+    await fc.assert(
       fc.property(commits(30), (all) => {
         const generations: { keys: KeyMap; model: Map<string, number> }[] = [{ keys: KeyMap.EMPTY, model: new Map() }];
         for (const changes of all) {

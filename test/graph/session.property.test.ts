@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { EMPTY_GENERATION, type Generation, nodeByKey, nodeCount } from '../../src/graph/generation.js';
 import { GraphSession, type Reader } from '../../src/graph/session.js';
@@ -178,8 +178,8 @@ class Bench {
 }
 
 describe('a graph of random queries', () => {
-  it('equals a recomputation, runs exactly what must run and holds exactly what is depended on', () => {
-    fc.assert(
+  it('equals a recomputation, runs exactly what must run and holds exactly what is depended on', async () => {
+    await fc.assert(
       fc.property(programs, steps, (program, history) => {
         const bench = new Bench(program);
         history.forEach((step) => bench.step(step));

@@ -15,7 +15,7 @@ import { type CliResult, rendergate } from '../cli/run-cli.js';
 import { findAssets } from '../e2e/setup/assets.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
-import fc from '../support/seeded-fast-check.js';
+import * as fc from '../support/seeded-fast-check.js';
 
 interface Choice {
   readonly path: readonly string[];
@@ -47,15 +47,17 @@ function valuesOf(choices: readonly Choice[]): unknown {
   return nested.reduce((all, one) => overlay(all, one, 'keep'), {});
 }
 
-function generated(choices: readonly Choice[], size: number, count: number): unknown[] {
+async function generated(choices: readonly Choice[], size: number, count: number): Promise<unknown[]> {
   const subsets = fc.shuffledSubarray([...choices], { minLength: size, maxLength: size });
-  return fc.sample(subsets, count).map(valuesOf);
+  return (await fc.sample(subsets, count)).map(valuesOf);
 }
 
 const SETTINGS = choicesOf(shippedSettings(), ['extraContext']);
 const VALUES = choicesOf(jsonSchemaOf(valuesSchema) as SettingSchema, []).filter(
   ({ path: [name] }) => !['upgradeCheck', 'preSyncCheck', 'config'].includes(name),
 );
+const WITH_SETTINGS = await generated([...SETTINGS, ...VALUES], 12, 12);
+const WITHOUT_SETTINGS = await generated(VALUES, 20, 5);
 
 /** `helm template` has the hook only in its form for Argo CD. The Pod and the ConfigMap are the same. */
 function template(values: unknown, ...flags: string[]) {
@@ -79,7 +81,7 @@ function runHook({ folder, find }: ReturnType<typeof template>): Promise<CliResu
 }
 
 (program === undefined ? describe.skip : describe)('the chart', () => {
-  it.each(generated([...SETTINGS, ...VALUES], 12, 12))(
+  it.each(WITH_SETTINGS)(
     'refuses what `manifests` refuses, and stores a configuration that renders otherwise: %j',
     async (values) => {
       const chart = template(values);
@@ -103,7 +105,7 @@ function runHook({ folder, find }: ReturnType<typeof template>): Promise<CliResu
   );
 
   // A first install without settings runs no hook.
-  it.each(generated(VALUES, 20, 5))('needs no hook for values without settings: %j', async (values) => {
+  it.each(WITHOUT_SETTINGS)('needs no hook for values without settings: %j', async (values) => {
     const chart = template(values);
     const { code } = chart.isAccepted ? await runHook(chart) : await rendergate(['manifests', '-f', chart.file]);
     expect(code).toBe(chart.isAccepted ? 0 : 2);

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigParser } from '../../src/app/accepted/config-parser.js';
 import { loadWithSource } from '../../src/app/accepted/config-source.js';
 import { loadConfigMap, mountedConfig } from '../../src/app/mounted-config.js';
@@ -87,10 +87,10 @@ describe('the ConfigMap', () => {
     expect(configFiles(SHIPPED_CONFIG, config)).toEqual(options.files);
   });
 
-  it('has keys that the API server takes, a different one for each path', () => {
+  it('has keys that the API server takes, a different one for each path', async () => {
     expect(keyOf('templates/haproxy.cfg.eta')).toBe('templates__haproxy.cfg.eta');
     const path = fc.stringMatching(/^[a-z_/\u00e4 .5f]{1,8}$/u);
-    fc.assert(
+    await fc.assert(
       fc.property(path, path, (one, other) => {
         expect(keyOf(one)).toMatch(/^[-._a-zA-Z0-9]+$/);
         if (one !== other) expect(keyOf(one)).not.toBe(keyOf(other));

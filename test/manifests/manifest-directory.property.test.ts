@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -91,9 +91,9 @@ describe('the changes that a watch tells', () => {
 });
 
 describe('a set of files', () => {
-  it('tells exactly the differences, with the first file in path order holding', () => {
+  it('tells exactly the differences, with the first file in path order holding', async () => {
     const step = fc.tuple(file, fc.option(content, { nil: undefined }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(step, { maxLength: 4 }), { maxLength: 8 }), (batches) => {
         const set = new ManifestSet(accepts);
         const files = new Map<string, string>();

@@ -81,7 +81,7 @@ it.each(Object.entries(SITES))('names each mistake in the references of %s', asy
     expect(await isServed(site, intact)).toBe(true);
     const violations: string[] = [];
     for (const reference of site.references) {
-      for (const mistake of mistakesIn(reference)) {
+      for (const mistake of await mistakesIn(reference)) {
         await replace(mistake.removed, mistake.added);
         const found = await violationsOf(site, reference, mistake, intact);
         violations.push(...found.map((one) => `${reference.path.join('.')}, ${mistake.title}: ${one}`));

@@ -1,7 +1,7 @@
 // OVERLOAD_SEED chooses the first history, and OVERLOAD_RUNS their number. Each fifth has no stalling namespace.
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { closeAtEnd } from '../support/cleanup.js';
 import { Clients } from './clients.js';
 import { startSampling, violationsOf } from './oracle.js';
@@ -27,7 +27,7 @@ const histories = fc.record({
 it.each(seeds.map((seed) => [seed, STALL_NAMES[seed % STALL_NAMES.length]]))(
   'history %i, with %s, costs no ordinary request',
   async (seed, stall) => {
-    const [{ owners, stallAfterMs, reloadsAfterMs }] = fc.sample(histories, { seed, numRuns: 1, unbiased: true });
+    const [{ owners, stallAfterMs, reloadsAfterMs }] = await fc.sample(histories, { seed, numRuns: 1, unbiased: true });
     const site = await openSite([...NAMESPACES, STALLING], MEMORY);
     const stopSampling = closeAtEnd(startSampling(site, await site.metric('proxy_socket_limit')));
     const running: Clients[] = [];

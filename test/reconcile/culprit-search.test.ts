@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CulpritSearch } from '../../src/reconcile/culprit-search.js';
 
 const range = (count: number) => Array.from({ length: count }, (_, at) => at);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { CheckOutcome, CheckRequest } from '../../src/check/checker.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';

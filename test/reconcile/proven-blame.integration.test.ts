@@ -1,5 +1,5 @@
 // Faults that a real checker reports on the line of another object.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { findProgram } from '../../src/check/program/find-program.js';
 import { closeAtEnd } from '../support/cleanup.js';

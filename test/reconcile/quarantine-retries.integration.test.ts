@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { component, renderConfig } from '../support/render-config.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { INITIAL, mayRender, problemOf, transition } from '../../src/reconcile/rollout/state-machine.js';
 import { failure } from '../support/scripted-applier.js';
 
@@ -148,7 +148,7 @@ const ACTION = fc.oneof(
 );
 
 describe('the rollout state machine', () => {
-  it('keeps the guarantees of decision 0024 in any history, and deploys the newest render once the faults end', () => {
+  it('keeps the guarantees of decision 0024 in any history, and deploys the newest render once the faults end', async () => {
     const seen = new Set();
     const property = fc.property(fc.array(ACTION, { maxLength: 60, size: 'max' }), (actions) => {
       const history = new History();
@@ -166,7 +166,7 @@ describe('the rollout state machine', () => {
       expect([history.lastDeployed, problemOf(history.state)]).toEqual([history.renders.length - 1, undefined]);
       expect(history.state).toMatchObject({ phase: { name: 'waiting' }, queue: [] });
     });
-    fc.assert(property, { seed: 24, numRuns: 1_000 });
+    await fc.assert(property, { seed: 24, numRuns: 1_000 });
     expect([...seen].sort()).toEqual(['applying', 'cancelling', 'held', 'waiting']);
   });
 

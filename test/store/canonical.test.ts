@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileDropped, identityOf, ingest, IngestError } from '../../src/store/canonical.js';
 import { JsonPathError } from '../../src/store/json-path.js';
 import { isDeepFrozen } from './stored.js';
@@ -28,8 +28,8 @@ function reversed(value: unknown): string {
 }
 
 describe('ingest', () => {
-  it('makes equal content equal text, in whatever order its members came', () => {
-    fc.assert(
+  it('makes equal content equal text, in whatever order its members came', async () => {
+    await fc.assert(
       fc.property(object, (value) => {
         const one = ingest(JSON.stringify(value), NOTHING_MORE);
         const other = ingest(reversed(value), NOTHING_MORE);
@@ -38,8 +38,8 @@ describe('ingest', () => {
     );
   });
 
-  it('is idempotent', () => {
-    fc.assert(
+  it('is idempotent', async () => {
+    await fc.assert(
       fc.property(object, (value) => {
         const once = JSON.stringify(ingest(JSON.stringify(value), NOTHING_MORE));
         expect(JSON.stringify(ingest(once, NOTHING_MORE))).toBe(once);
@@ -47,8 +47,8 @@ describe('ingest', () => {
     );
   });
 
-  it('freezes every part of the object', () => {
-    fc.assert(
+  it('freezes every part of the object', async () => {
+    await fc.assert(
       fc.property(object, (value) => {
         expect(isDeepFrozen(ingest(JSON.stringify(value), NOTHING_MORE))).toBe(true);
       }),

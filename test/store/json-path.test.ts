@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ANY, JsonPathError, parsePath, pathExists, valuesAt } from '../../src/store/json-path.js';
 
 const select = (root: unknown, path: string): unknown[] => valuesAt(root, parsePath(path));
@@ -46,8 +46,8 @@ describe('parsePath', () => {
     expect(attempt).toThrow(expect.objectContaining({ position }) as unknown as Error);
   });
 
-  it('reads back every name that is written in quotes', () => {
-    fc.assert(
+  it('reads back every name that is written in quotes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: 'binary' })), (names) => {
         const text = names.map((name) => `['${name.replace(/['\\]/g, '\\$&')}']`).join('');
         expect(parsePath(`$${text}`)).toEqual(names);
@@ -55,9 +55,9 @@ describe('parsePath', () => {
     );
   });
 
-  it('either reads a text or throws JsonPathError at a place inside of it', () => {
+  it('either reads a text or throws JsonPathError at a place inside of it', async () => {
     const piece = fc.constantFrom('$', '.', 'a', '[*]', "['", "']", '[', ']', '"', '\\', "'", '*', ' ', '\n');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         const text = pieces.join('');
         try {
@@ -108,7 +108,7 @@ describe('valuesAt', () => {
     expect(select(JSON.parse(`{"${name}": "own"}`), `$.${name}`)).toEqual(['own']);
   });
 
-  it('agrees with a walk that is obviously right', () => {
+  it('agrees with a walk that is obviously right', async () => {
     const object = fc.letrec<{ node: unknown }>((tie) => ({
       node: fc.oneof(
         { maxDepth: 4 },
@@ -118,7 +118,7 @@ describe('valuesAt', () => {
       ),
     })).node;
     const path = fc.array(fc.constantFrom<string | typeof ANY>('a', 'b', '__proto__', ANY), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(object, path, (root, steps) => {
         expect(valuesAt(root, steps)).toEqual(slowly(root, steps));
       }),

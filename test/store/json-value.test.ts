@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { JsonTooLarge, jsonValue, makesJson } from '../../src/store/json-value.js';
 import { isDeepFrozen } from './stored.js';
 
 const copyOf = (value: unknown, characters = 1_000_000): unknown => jsonValue(value, { left: characters });
 
 describe('jsonValue', () => {
-  it('is what a trip through JSON makes of the value, with its keys in order, deep-frozen', () => {
-    fc.assert(
+  it('is what a trip through JSON makes of the value, with its keys in order, deep-frozen', async () => {
+    await fc.assert(
       fc.property(fc.object({ withNullPrototype: true, values: [fc.anything({ maxDepth: 0 })] }), (value) => {
         fc.pre(!/toJSON/.test(Object.keys(value).join()));
         const copy = copyOf(value);
@@ -48,9 +48,9 @@ describe('jsonValue', () => {
     expect(() => copyOf('x'.repeat(100), 50)).toThrow(JsonTooLarge);
   });
 
-  it('is known without a copy, and charged alike', () => {
+  it('is known without a copy, and charged alike', async () => {
     const odd = fc.object({ maxDepth: 2, values: [fc.anything({ maxDepth: 0 })] });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 3 }), fc.oneof(fc.jsonValue({ maxDepth: 1 }), odd), (value, other) => {
         const copied = { left: 10_000 };
         const known = { left: 10_000 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { StoredObject } from '../../src/store/canonical.js';
 import { ObjectStore, overlay } from '../../src/store/object-store.js';
@@ -65,8 +65,8 @@ function hostsOf(object: StoredObject): readonly string[] {
 }
 
 describe('snapshots of a store', () => {
-  it('each stay what they were, whatever happens to the store, and equal a plain map', () => {
-    fc.assert(
+  it('each stay what they were, whatever happens to the store, and equal a plain map', async () => {
+    await fc.assert(
       fc.property(steps, (history) => {
         const store = new ObjectStore('things', ['$.zone', '$.hosts[*]'], 16);
         let model: Model = new Map();
@@ -95,8 +95,8 @@ describe('snapshots of a store', () => {
     );
   });
 
-  it('are told apart by the journal: the changes since one, replayed over it, give the other', () => {
-    fc.assert(
+  it('are told apart by the journal: the changes since one, replayed over it, give the other', async () => {
+    await fc.assert(
       fc.property(steps, fc.nat(60), (history, from) => {
         const store = new ObjectStore('things', ['$.zone', '$.hosts[*]'], 32);
         let pinned = store.snapshot();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { JsonTooLarge } from '../../src/store/json-value.js';
 import { strictJson, StrictJsonError } from '../../src/store/strict-json.js';
@@ -24,9 +24,9 @@ function isExact(value: unknown): boolean {
 }
 
 describe('strict JSON', () => {
-  it('is what the engine reads, with sorted keys, for what any JSON writer writes', () => {
+  it('is what the engine reads, with sorted keys, for what any JSON writer writes', async () => {
     const values = fc.jsonValue({ maxDepth: 4 }).filter(isExact);
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.constantFrom(undefined, 1), (value, indent) => {
         expect(parsed(JSON.stringify(value, undefined, indent))).toEqual(JSON.parse(JSON.stringify(value)));
       }),

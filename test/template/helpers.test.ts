@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { TemplateFault } from '../../src/template/faults.js';
 import { HELPERS } from '../../src/template/helpers.js';
@@ -12,17 +12,17 @@ const part = fc.oneof(
 );
 
 describe('identifier()', () => {
-  it('joins its parts and escapes all that a name of HAProxy cannot hold', () => {
+  it('joins its parts and escapes all that a name of HAProxy cannot hold', async () => {
     expect(identifier('shop', 'web.v1', 80)).toBe('shop_web.v1_80');
     expect(identifier('a_b', 'c/d é')).toBe('a__5fb_c__2fd__20__c3__a9');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { minLength: 1 }), (parts) => expect(identifier(...parts)).toMatch(/^[\w.-]+$/)),
     );
   });
 
-  it('never gives two lists one name', () => {
+  it('never gives two lists one name', async () => {
     const lists = fc.array(part, { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(lists, lists, (left, right) => {
         expect(identifier(...left) === identifier(...right)).toBe(JSON.stringify(left) === JSON.stringify(right));
       }),
@@ -55,8 +55,8 @@ describe('pathKey()', () => {
     expect(pathKey(path)).toBe(key);
   });
 
-  it('is the same when it is done twice', () => {
-    fc.assert(
+  it('is the same when it is done twice', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (path) => expect(pathKey(pathKey(path))).toBe(pathKey(path))),
     );
   });
@@ -152,8 +152,8 @@ describe('the other helpers', () => {
     expect([isIp(value), isIpv6(value), isCidr(value)]).toEqual([ip, ipv6, cidr]);
   });
 
-  it('base64, sha256, JSON and YAML are what they are called', () => {
-    fc.assert(
+  it('base64, sha256, JSON and YAML are what they are called', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(HELPERS.base64Decode(HELPERS.base64Encode(text))).toBe(text);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { OutputKind } from '../../src/config/render-config.js';
 import { TemplateFault } from '../../src/template/faults.js';
@@ -36,8 +36,8 @@ const hostile = fc.oneof(
 );
 
 describe('safe interpolation of kind haproxy', () => {
-  it('is read back by HAProxy as the same one word, or is refused', () => {
-    fc.assert(
+  it('is read back by HAProxy as the same one word, or is refused', async () => {
+    await fc.assert(
       fc.property(hostile, (value) => {
         const text = written(value, 'haproxy');
         if (text === undefined) expect(value).toMatch(/[\p{Cc}\u2028\u2029%]|\p{Surrogate}/u);
@@ -47,8 +47,8 @@ describe('safe interpolation of kind haproxy', () => {
     );
   });
 
-  it('stays one word between the words of the template', () => {
-    fc.assert(
+  it('stays one word between the words of the template', async () => {
+    await fc.assert(
       fc.property(hostile, hostile, (first, second) => {
         const one = written(first, 'haproxy');
         const two = written(second, 'haproxy');
@@ -83,8 +83,8 @@ describe('safe interpolation of kind haproxy', () => {
     expect(formatWord('50%')).toBe("'50%%'");
   });
 
-  it('doubles every percent sign in fmt(), which is one word all the same', () => {
-    fc.assert(
+  it('doubles every percent sign in fmt(), which is one word all the same', async () => {
+    await fc.assert(
       fc.property(hostile, (value) => {
         let text: string;
         try {
@@ -101,8 +101,8 @@ describe('safe interpolation of kind haproxy', () => {
 });
 
 describe('safe interpolation of kind map and crtList', () => {
-  it('stands as it is, with nothing in it that these files give a meaning, or is refused', () => {
-    fc.assert(
+  it('stands as it is, with nothing in it that these files give a meaning, or is refused', async () => {
+    await fc.assert(
       fc.property(hostile, fc.constantFrom('map', 'crtList'), (value, kind) => {
         const text = written(value, kind);
         if (text === undefined) return;
@@ -137,8 +137,8 @@ describe('safe interpolation of kind map and crtList', () => {
 });
 
 describe('safe interpolation of kind text', () => {
-  it('stands as it is on one line, or is refused', () => {
-    fc.assert(
+  it('stands as it is on one line, or is refused', async () => {
+    await fc.assert(
       fc.property(hostile, (value) => {
         const text = written(value, 'text');
         if (text === undefined) expect(value).toMatch(/[\p{Cc}\u2028\u2029]|\p{Surrogate}/u);

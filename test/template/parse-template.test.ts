@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { TemplateCompileError } from '../../src/template/faults.js';
 import { parseTemplate } from '../../src/template/parse-template.js';
@@ -162,8 +162,8 @@ describe('any template', () => {
     fc.constantFrom('<%= x -%>', '<% y -%>', '<!--', '-->', 'import(', '${', '//', '/*'),
   );
 
-  it('gives its own text back around the tags, but for white space, or is refused with its place', () => {
-    fc.assert(
+  it('gives its own text back around the tags, but for white space, or is refused with its place', async () => {
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         const text = pieces.join('');
         let found: string[];

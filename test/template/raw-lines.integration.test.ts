@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { splitWords } from '../../src/haproxy/tokenize.js';
 import { checkRawLines } from '../../src/template/raw-lines.js';
 import { findHaproxy } from '../cases/checker-shim.js';
@@ -80,7 +80,7 @@ describe('words', () => {
     }
   });
 
-  it('agrees with the real HAProxy on the first word of any line', () => {
+  it('agrees with the real HAProxy on the first word of any line', async () => {
     const piece = fc.constantFrom(
       'a',
       'B',
@@ -100,9 +100,9 @@ describe('words', () => {
       ';',
       '[',
     );
-    const lines = fc
-      .sample(fc.array(piece, { minLength: 1, maxLength: 9 }), { numRuns: 400, seed: 7 })
-      .map((pieces) => `bogus${pieces.join('')}`);
+    const lines = (await fc.sample(fc.array(piece, { minLength: 1, maxLength: 9 }), { numRuns: 400, seed: 7 })).map(
+      (pieces) => `bogus${pieces.join('')}`,
+    );
     // What it prints of a control character is not what it saw, and such words are refused anyway.
     const clear = lines.filter((line) => !line.includes('$') && !/[\n\t]/.test(wordsOf(line).join('')));
     // HAProxy stops after 50 faults. Version 3.4 reports no keyword if it cannot split some line of the file.
@@ -330,7 +330,7 @@ describe('ordinary raw lines', () => {
 });
 
 describe('any text', () => {
-  it('that is accepted begins each line with an allowed directive and holds no line break or control character', () => {
+  it('that is accepted begins each line with an allowed directive and holds no line break or control character', async () => {
     const word = fc.constantFrom(
       ...[
         'http-request',
@@ -372,7 +372,7 @@ describe('any text', () => {
     );
     const text = fc.array(word, { maxLength: 12 }).map((words) => words.join(' '));
     const seen: string[] = [];
-    fc.assert(
+    await fc.assert(
       fc.property(text, (given) => {
         const result = checkRawLines(given);
         if (!result.ok) return;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { parse } from 'yaml';
 import { compileTemplate } from '../../src/template/compile-template.js';
@@ -39,14 +39,14 @@ describe.each([
   ['yaml', YAML_PLACES, YAML_PARSERS],
   ['json', JSON_PLACES, [(text: string): unknown => JSON.parse(text)]],
 ] as const)('the kind %s', (kind, places, parsers) => {
-  it.each(places)('writes a string, or any value with strings, that parses back in %j', (place, expected) => {
+  it.each(places)('writes a string, or any value with strings, that parses back in %j', async (place, expected) => {
     expect(misplacedIn(filled(place, '<%= value %>'))).toBeUndefined();
     const values = fc.oneof(
       hostile,
       fc.array(hostile, { maxLength: 2 }),
       hostile.map((key) => ({ [`k${key}`]: [key, 1, null] })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(values, (value) => {
         for (const read of parsers) expect(read(filled(place, interpolate(value, kind)))).toEqual(expected(value));
       }),
@@ -58,8 +58,8 @@ describe.each([
   });
 });
 
-it('writes a key that parses back', () => {
-  fc.assert(
+it('writes a key that parses back', async () => {
+  await fc.assert(
     fc.property(hostile, (text) => {
       const key = `k${text}`.slice(0, 100).toWellFormed();
       for (const read of YAML_PARSERS) expect(read(`${interpolate(key, 'yaml')}: 1\nb: 2`)).toEqual({ [key]: 1, b: 2 });
@@ -69,8 +69,8 @@ it('writes a key that parses back', () => {
 
 it.each(['a: b, $\nc: 1', 'a: |\n  $\nc: 1', 'a: b\n  $\nc: 1', '# $\na: b\nc: 1'])(
   'adds no field in the text %j',
-  (place) => {
-    fc.assert(
+  async (place) => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         expect(Object.keys(parse(filled(place, interpolate(text, 'yaml'))))).toEqual(['a', 'c']);
       }),

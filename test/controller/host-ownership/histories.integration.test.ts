@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { service } from '../../support/objects.js';
 import { deleted, type GatewayCluster, openCluster, renderCluster } from '../cluster.js';
 import { FIRST, PLATFORM, route, site } from './objects.js';

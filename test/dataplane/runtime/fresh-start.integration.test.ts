@@ -1,5 +1,5 @@
 // RUNTIME_SEED and RUNTIME_RUNS select other or more histories. The test uses the first haproxy in PATH.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { freePorts } from '../../support/free-ports.js';
 import { until } from '../../support/until.js';
 import { type Files, hasDynamicBackends, pemOf, PREAMBLE, RunningProxy, SHORT_IDLE } from './running-proxy.js';

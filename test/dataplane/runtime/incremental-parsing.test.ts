@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseCrtList, planCrtList } from '../../../src/dataplane/runtime/crt-list.js';
 import { splitSections } from '../../../src/dataplane/runtime/sections.js';
 
@@ -11,7 +11,7 @@ function edits(lines: readonly string[]): fc.Arbitrary<[string, string]> {
     .map(([head, old, now, tail, by]) => [[head, old, tail].join('\n'), [head, now, tail].join(by)]);
 }
 
-test('splitting only the changed part of a configuration gives the same sections', () => {
+test('splitting only the changed part of a configuration gives the same sections', async () => {
   const lines = [
     'defaults',
     'defaults p',
@@ -25,14 +25,14 @@ test('splitting only the changed part of a configuration gives the same sections
   const property = fc.property(edits(lines), ([before, after]) => {
     expect(splitSections(after, splitSections(before))).toEqual(splitSections(after));
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
-test('parsing only the changed part of a crt-list gives the same entries', () => {
+test('parsing only the changed part of a crt-list gives the same entries', async () => {
   const texts = ({ entries }: ReturnType<typeof parseCrtList>) => entries.map(({ text }) => text);
   const property = fc.property(edits(['a.pem a', 'a.pem ab', ' b.pem [alpn h2] b', 'c.pem']), ([before, after]) => {
     fc.pre(!/\S.*#/.test(after));
     expect(texts(planCrtList('list', parseCrtList(before), after).list)).toEqual(texts(parseCrtList(after)));
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });

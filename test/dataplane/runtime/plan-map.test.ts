@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatCommand } from '../../../src/dataplane/runtime/command.js';
 import { planBetween } from '../../../src/dataplane/runtime/plan-update.js';
 
@@ -31,7 +31,7 @@ function route({ 'hosts.map': hosts, 'paths.map': paths }: Maps, host: string, p
   return keys.map((key) => paths?.get(key)).find((backend) => backend !== undefined);
 }
 
-test('after each command, a request takes either its old route or its new one', () => {
+test('after each command, a request takes either its old route or its new one', async () => {
   const rule = fc.tuple(
     fc.constantFrom('a.w', '*.w', '*'),
     fc.constantFrom('=S', 'S/', '=S/a', 'S/a/', 'S/a/b/', '=S/a/b'),
@@ -61,7 +61,7 @@ test('after each command, a request takes either its old route or its new one', 
     }
     expect(requests.map((one) => route(live, ...one))).toEqual(requests.map((one) => route(after, ...one)));
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test.each([

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CombinedSource } from '../../../src/dataplane/follow/combined-source.js';
 import { LocalCopy } from '../../../src/dataplane/follow/local-copy.js';
 import { OccurrenceDecoder } from '../../../src/dataplane/follow/occurrence-decoder.js';
@@ -84,10 +84,10 @@ function assertSameFiles(received, apps) {
   expect(received.size).toBe(wanted.length);
 }
 
-it('restores any bytes from their delta', () => {
+it('restores any bytes from their delta', async () => {
   const piece = fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.constant(Buffer.from('server '.repeat(100))));
   const bytes = fc.array(piece, { maxLength: 8 }).map((pieces) => Buffer.concat(pieces));
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, bytes, bytes, (start, removed, added, end) => {
       const [base, target] = [removed, added].map((middle) => Buffer.concat([start, middle, end]));
       expect(withDelta(base, deltaOf(base, target), target.length).equals(target)).toBe(true);

@@ -1,5 +1,5 @@
 // The mistakes that people make in a reference to another object.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export interface Manifest {
   readonly kind: string;
@@ -26,9 +26,9 @@ export interface Mistake {
 
 type Tree = Record<string, unknown>;
 
-export function mistakesIn({ holder, path, target }: Reference): readonly Mistake[] {
+export async function mistakesIn({ holder, path, target }: Reference): Promise<readonly Mistake[]> {
   const value = path.reduce<unknown>((parent, key) => (parent as Tree)[key], holder) as string | number;
-  const edits = Object.entries(wrongValues(value, target as Manifest | undefined)).map(([kind, wrong]) => {
+  const edits = Object.entries(await wrongValues(value, target as Manifest | undefined)).map(([kind, wrong]) => {
     const edited = withValue(holder, path, wrong);
     return { title: `${kind} (${wrong})`, holder: edited, removed: [holder], added: [edited] };
   });
@@ -38,10 +38,10 @@ export function mistakesIn({ holder, path, target }: Reference): readonly Mistak
 }
 
 /** In a URL, the mistake is in the name of the target. */
-function wrongValues(value: string | number, target: Manifest | undefined): Record<string, string | number> {
+async function wrongValues(value: string | number, target: Manifest | undefined) {
   if (typeof value === 'number') return { 'typing error': value - 1 };
   const word = target?.metadata.name ?? value;
-  const [at = 0] = fc.sample(fc.nat(word.length - 1), 1);
+  const [at = 0] = await fc.sample(fc.nat(word.length - 1), 1);
   const otherCase = word === word.toLowerCase() ? word.charAt(0).toUpperCase() + word.slice(1) : word.toLowerCase();
   return {
     'typing error': value.replace(word, word.slice(0, at) + word.slice(at + 1)),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Contribution } from '../../../src/render/effects/contribution.js';
 import {
@@ -105,8 +105,8 @@ function expectChanges(changes: readonly WinnerChange[], before: Model, after: M
 }
 
 describe('an index of contributions', () => {
-  it('knows the winners, their counts and every change of them, and a dropped draft leaves it as it was', () => {
-    fc.assert(
+  it('knows the winners, their counts and every change of them, and a dropped draft leaves it as it was', async () => {
+    await fc.assert(
       fc.property(replacements, (history) => {
         let committed: { readonly index: ContributionIndex; readonly model: Model } = {
           index: emptyIndex(),

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { ObjectChange } from '../../../src/render/protocol/objects.js';
 import { RenderThread } from '../../../src/render/host/render-thread.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   type Chunk,
@@ -77,8 +77,8 @@ function expectSame(tree: ChunkTree, model: Model): void {
 }
 
 describe('a chunk tree', () => {
-  it('equals a sorted list, finds the chunk of every line and leaves older trees as they were', () => {
-    fc.assert(
+  it('equals a sorted list, finds the chunk of every line and leaves older trees as they were', async () => {
+    await fc.assert(
       fc.property(steps, (history) => {
         let tree: ChunkTree;
         let model: Model = [];
@@ -99,8 +99,8 @@ describe('a chunk tree', () => {
     );
   });
 
-  it('has the same digest only for the same text, and the same root when nothing changes', () => {
-    fc.assert(
+  it('has the same digest only for the same text, and the same root when nothing changes', async () => {
+    await fc.assert(
       fc.property(steps, (history) => {
         let tree: ChunkTree;
         const texts = new Map<string, string>();

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ChunkTree, treeOf, withChunk, withoutChunk } from '../../../src/render/output/chunk-tree.js';
 import { diffChunks } from '../../../src/render/scope/chunk-diff.js';
 
@@ -11,9 +11,9 @@ const edited = (from: ChunkTree, edits: readonly Edit[]): ChunkTree =>
     from,
   );
 
-it('lists exactly the chunks whose text differs', () => {
+it('lists exactly the chunks whose text differs', async () => {
   const edits = fc.array(fc.tuple(fc.nat(60).map(String), fc.constantFrom('a', 'b', undefined)), { size: 'medium' });
-  fc.assert(
+  await fc.assert(
     fc.property(edits, edits, (first, second) => {
       const tree = edited(undefined, first);
       const old = new Map(first);
