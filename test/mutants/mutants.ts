@@ -1,4 +1,4 @@
-/** `find` stands exactly once in the built file. */
+/** `find` stands exactly once in the file's source. */
 export interface Edit {
   /** Below dist/src, or a shipped file that starts with "deploy/". */
   readonly file: string;
@@ -242,7 +242,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'a change calls its object back from quarantine with every later render',
     file: 'render/quarantine/quarantine-manager.js',
-    find: 'this.#seen = this.stores.cursors();\n        this.#seenContents',
+    find: 'this.#seen = this.stores.cursors();\n    this.#seenContents',
     replace: 'this.#seenContents',
     seed: 1020,
   },

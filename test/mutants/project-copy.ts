@@ -1,5 +1,6 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { transformSync } from 'esbuild';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import type { Mutant } from './mutants.js';
@@ -7,16 +8,24 @@ import type { Mutant } from './mutants.js';
 /** Precompiled templates are found by their content, so a mutated one is compiled again. */
 const PARTS = ['package.json', 'deploy', 'dist'];
 
-/** The mutated text of each file, by its path in the project. Throws unless each edit matches exactly once. */
+const TRANSPILE = { loader: 'ts', tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } } } as const;
+
+/** The built form of each mutated file, by its path in the project. Throws unless each edit matches exactly once. */
 export function mutatedFiles(mutant: Mutant): Map<string, string> {
   const files = new Map<string, string>();
   for (const { file, find, replace } of [mutant, ...(mutant.also ?? [])]) {
-    const path = file.startsWith('deploy/') ? file : join('dist/src', file);
+    const path = file.startsWith('deploy/') ? file : join('src', file.replace(/js$/, 'ts'));
     const parts = (files.get(path) ?? readFileSync(join(PROJECT_ROOT, path), 'utf8')).split(find);
     if (parts.length !== 2) throw new Error(`${path} has "${find}" ${parts.length - 1} times; update the mutant`);
     files.set(path, parts.join(replace));
   }
-  return files;
+  return new Map(
+    [...files].map(([path, text]) =>
+      path.startsWith('deploy/')
+        ? [path, text]
+        : [join('dist', path.replace(/ts$/, 'js')), transformSync(text, TRANSPILE).code],
+    ),
+  );
 }
 
 /** A copy of the built project, which holds one mutant at a time. */
