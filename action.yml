@@ -36,7 +36,7 @@ runs:
         COREPACK_ENV_FILE: '0'
         NPM_CONFIG_LOCATION: global
       with:
-        node-version: 22
+        node-version: 26
         package-manager-cache: false
 
     # This also unpacks HAProxy if it is missing. GitHub's Ubuntu runners have helm, kustomize and gh.

@@ -33,13 +33,31 @@ export default tseslint.config(
       // Features and front ends add their fields to these interfaces.
       '@typescript-eslint/no-empty-object-type': ['error', { allowInterfaces: 'always' }],
       // The type checker offers these globals, but the template compartment does not.
-      'no-restricted-globals': ['error', 'Date', 'Intl', 'Promise', 'Proxy', 'Reflect', 'WeakMap', 'WeakSet'],
+      'no-restricted-globals': [
+        'error',
+        'Date',
+        'Intl',
+        'Iterator',
+        'Promise',
+        'Proxy',
+        'Reflect',
+        'WeakMap',
+        'WeakSet',
+      ],
     },
   },
   {
     files: ['src/**'],
     plugins: { rendergate: { rules: { layers } } },
-    rules: { 'rendergate/layers': 'error' },
+    rules: {
+      'rendergate/layers': 'error',
+      // The type checker and Jest accept these.
+      'no-restricted-properties': [
+        'error',
+        { object: 'RegExp', property: 'escape', message: 'SES removes it from the render thread.' },
+        { object: 'Error', property: 'isError', message: 'SES removes it from the render thread.' },
+      ],
+    },
   },
   {
     files: ['src/**'],

@@ -81,22 +81,18 @@ stop_if_failed() {
 # Where .ci/install puts the programs that Debian lacks.
 programs=/var/cache/rendergate/programs
 export PATH="$PATH:/usr/sbin:$programs/bin"
-# The versions of the image.
+# The HAProxy of the image.
 haproxy_34=scripts/with-haproxy-3.4.sh
-node_24=(env "PATH=$programs/node-24/bin:$PATH")
 
-# suite NAME COMMAND...: a step on the versions of the image.
+# suite NAME COMMAND...: a step with that HAProxy.
 suite() {
-  step "$1" "${node_24[@]}" "$haproxy_34" "${@:2}"
+  step "$1" "$haproxy_34" "${@:2}"
 }
 
 # script NAME ARGUMENT...: such a step for a script of package.json.
 script() {
   suite "$1" npm run --silent "$1" -- "${@:2}"
 }
-
-# .ci/run leaves these end-to-end tests to .ci/long.
-older_release_tests='test/e2e/older-'
 
 # A test or benchmark that lacks a program fails instead of being skipped.
 export RENDERGATE_NO_SKIPS=1

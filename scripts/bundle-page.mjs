@@ -21,7 +21,7 @@ const { metafile } = await build({
   outdir,
   bundle: true,
   format: 'esm',
-  target: 'es2023',
+  target: 'es2025',
   minify: true,
   metafile: true,
   logLevel: 'warning',

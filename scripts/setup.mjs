@@ -6,10 +6,9 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
+if (Number.parseInt(process.versions.node) < 26) {
   console.error(
-    `rendergate needs Node 20.19 or newer, this is ${process.version}. Install Node 24 from https://nodejs.org and run the command again.`,
+    `rendergate needs Node.js 26 or newer, this is ${process.version}. Install it from https://nodejs.org and run the command again.`,
   );
   process.exit(2);
 }

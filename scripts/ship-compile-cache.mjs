@@ -9,10 +9,6 @@ import { shippedCache } from '../dist/src/util/compile-cache.js';
 const bundle = process.argv[2] ?? fileURLToPath(new URL('../dist/bin', import.meta.url));
 const staged = join(bundle, 'compiling');
 const shipped = shippedCache(bundle);
-if (Module.flushCompileCache === undefined) {
-  console.error(`ship-compile-cache: Node ${process.version} has no compile cache`);
-  process.exit(0);
-}
 Module.enableCompileCache(staged);
 
 // Node compiles all imports before it runs the first. That one throws, so nothing of the program runs.

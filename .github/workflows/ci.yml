@@ -26,7 +26,7 @@ jobs:
           - isolation access instructions
     runs-on: ubuntu-24.04
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # The test cluster creates network, mount and PID namespaces.
       options: --privileged --init
     timeout-minutes: 90

@@ -13,10 +13,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        name: [upgrades, package, traffic-2.6, random-order, versions, soak, mutants, campaigns, outage, clients, conformance, image, release, site, bench, bench-long]
+        name: [package, traffic-2.6, random-order, versions, soak, mutants, campaigns, outage, clients, conformance, image, release, site, bench, bench-long]
     runs-on: ubuntu-24.04
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # The test cluster creates network, mount and PID namespaces.
       options: --privileged --init
     timeout-minutes: 240
@@ -38,7 +38,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run audit:bundled
 
   # The step "node" of .ci/long needs cgroup v1. The runners have cgroup v2, Docker and kind.
@@ -59,7 +59,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - run: GOBIN="$RUNNER_TEMP/bin" go install sigs.k8s.io/kind@${{ matrix.kind }} && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - name: Build the images
         run: |

@@ -84,7 +84,7 @@ scenario('the tasks of the manual', (step) => {
 
   step('need only a default install and the CRDs of Gateway API', async (cluster) => {
     cluster.pushImage('registry.example/rendergate:e2e', imageOf(PROJECT_ROOT));
-    cluster.pushImage('node:24-slim', BASE_IMAGE);
+    cluster.pushImage('node:26-slim', BASE_IMAGE);
     await cluster.apply(CLUSTER_ISSUERS);
     await cluster.kubectl(['apply', '--server-side', '-k', gatewayCrdDirectory('experimental')]);
     await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);

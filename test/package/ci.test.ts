@@ -18,14 +18,14 @@ describe('.ci/run', () => {
     expect(full).toMatchObject({ status: 0, stderr: '', lastLine: `${full.steps.length} passed, 0 failed` });
   });
 
-  it("runs the README's commands on the machine's Node.js, and the suites on the versions of the image", () => {
+  it("runs the README's commands without the HAProxy of the image, and the suites with it", () => {
     const { demo, test, integration, e2e } = full.commands;
-    expect(demo + test).not.toContain('node-24');
-    for (const command of [integration, e2e]) expect(command).toMatch(/node-24.* scripts\/with-haproxy-3.4.sh /);
+    expect(demo + test).not.toContain('haproxy-3.4');
+    for (const command of [integration, e2e]) expect(command).toContain('scripts/with-haproxy-3.4.sh ');
   });
 
   it('runs in the step "rate" what the step "e2e" leaves out', () => {
-    const [leftOut] = captures(full.commands.e2e, /--testPathIgnorePatterns=([^|]+)/g);
+    const [leftOut] = captures(full.commands.e2e, /--testPathIgnorePatterns=(\S+)/g);
     expect(full.commands.rate).toContain(`e2e -- --maxWorkers=1 ${leftOut}`);
   });
 

@@ -21,7 +21,9 @@ it.each([
   ['HAProxy', 'scripts/with-haproxy-3.4.sh', /^branch=(.+)/gm],
   ['Node.js', '.github/workflows/ci.yml', /image: node:(\d+)/g],
   ['Node.js', '.nvmrc', /(\d+)/g],
-  ['Node.js', '.ci/install', /nodejs=(\d+)/g],
+  ['Node.js', 'package.json', /"node": ">=(\d+)/g],
+  ['Node.js', 'action.yml', /node-version: (\d+)/g],
+  ['Node.js', 'deploy/Dockerfile', /library\/node:(\d+)/g],
 ])('lists the version of %s in %s as supported', (software, file, pattern) => {
   const listed = captures(read('docs/reference/support.md'), new RegExp(`^\\| ${software} \\| ([\\d.]+)`, 'gm'));
   expect(listed).toContain(captures(read(file), pattern)[0]);
