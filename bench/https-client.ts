@@ -13,7 +13,7 @@ export class HttpsClient {
 
   constructor(port: number, caFile: string, connections: number) {
     const connect = { ca: readFileSync(caFile) };
-    this.#pool = new Pool(`https://localhost:${port}`, { connections, pipelining: 1, connect });
+    this.#pool = new Pool(`https://localhost:${port}`, { connections, pipelining: 1, allowH2: false, connect });
   }
 
   async post(path: string, body: string): Promise<Answer> {

@@ -29,8 +29,7 @@ export class BatchWindow {
   }
 
   #open(waitMs: number): Batch {
-    let resolve: () => void;
-    const started = new Promise<void>((given) => (resolve = given));
+    const { promise: started, resolve } = Promise.withResolvers<void>();
     const start = (): void => {
       clearTimeout(timer);
       this.#batches = this.#batches.filter((other) => other !== batch);

@@ -4,7 +4,7 @@ import type { RenderHost } from '../render/host/render-host.js';
 import type { Reported } from '../render/protocol/finding.js';
 import { refLabel } from '../render/protocol/keys.js';
 import type { LatentFaults, TracedFault } from '../render/protocol/messages.js';
-import { limitOf } from '../util/limited-signal.js';
+import { orTimeout } from '../util/limited-signal.js';
 import type { CheckBatcher, CheckedJob, PlannedRender } from './check-batcher.js';
 import type { JudgeCall } from './judge-call.js';
 import type { ReviewedChange } from './reviewed-change.js';
@@ -46,9 +46,9 @@ export async function faultsOfReview(
 }
 
 function checkAlone(batcher: CheckBatcher, call: JudgeCall, isolated: PlannedRender): Promise<CheckedJob> {
-  const { signal, lift } = limitOf(call.signal, (call.deadline - performance.now()) * SHARE_OF_TIME_LEFT);
+  const signal = orTimeout(call.signal, (call.deadline - performance.now()) * SHARE_OF_TIME_LEFT);
   const job = { ...isolated, place: call.place, object: call.reviewed.change, shareable: false, signal };
-  return batcher.check(job).finally(lift);
+  return batcher.check(job);
 }
 
 /** The warnings of a passed check about the lines that the change adds in its own namespace. */

@@ -1,6 +1,6 @@
 import type { BacklogUse } from '../render/protocol/messages.js';
 import type { ObjectRef } from '../render/protocol/objects.js';
-import { limitOf, unlessAborted } from '../util/limited-signal.js';
+import { orTimeout, unlessAborted } from '../util/limited-signal.js';
 import type { Place } from './review-line.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
@@ -36,11 +36,7 @@ export async function withinDeadline(
   { signal, deadline }: ReviewRequest,
   work: (signal: AbortSignal) => Promise<boolean>,
 ): Promise<boolean> {
-  const limit = limitOf(signal, deadline - performance.now());
-  try {
-    const result = work(limit.signal);
-    return (await unlessAborted(result, limit.signal)) && (await result);
-  } finally {
-    limit.lift();
-  }
+  const limit = orTimeout(signal, deadline - performance.now());
+  const result = work(limit);
+  return (await unlessAborted(result, limit)) && (await result);
 }

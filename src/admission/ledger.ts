@@ -53,7 +53,7 @@ export class Ledger {
     const bytes = change.text?.length ?? 0;
     const expiry = setTimeout(() => this.#drop(key), LIFETIME_MS).unref();
     this.#entries.set(key, { number, alias: change.alias, identity: own, bytes, expiry, shownAt: undefined });
-    this.#keys.set(own, (this.#keys.get(own) ?? new Set()).add(key));
+    this.#keys.getOrInsert(own, new Set()).add(key);
     this.#bytes += bytes;
     this.sink.remember({ number, change, ...renders });
     for (const oldest of this.#entries.keys()) {

@@ -2,7 +2,7 @@ import type { Checker } from '../check/checker.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import type { ReviewRender } from '../render/protocol/messages.js';
-import { limitOf, unlessAborted } from '../util/limited-signal.js';
+import { orTimeout, unlessAborted } from '../util/limited-signal.js';
 import type { CheckBatcher, CheckedJob } from './check-batcher.js';
 import { addedWarnings } from './check-findings.js';
 import type { JudgeCall } from './judge-call.js';
@@ -40,10 +40,9 @@ export async function checkRender(
   if (shareable) await renders.awaitOthers(call);
   const isSlow = isWidened(plan) || progress.hasMissedDeadline;
   progress.hasSlowCheck ||= isSlow;
-  const limit = isSlow ? undefined : limitOf(signal, call.deadline - performance.now());
-  const job = { plan, render, digest, shareable, place, object: call.reviewed.change, signal: limit?.signal ?? signal };
+  const limit = isSlow ? signal : orTimeout(signal, call.deadline - performance.now());
+  const job = { plan, render, digest, shareable, place, object: call.reviewed.change, signal: limit };
   const { outcome, runs } = await batchers[isSlow ? 'slow' : 'regular'].check(job);
-  limit?.lift();
   if (outcome.kind !== 'passed') return { outcome, runs, plan, warnings: [] };
 
   // The check of a retry has only what others have changed since, so the earlier warnings stay.

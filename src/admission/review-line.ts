@@ -97,8 +97,7 @@ function largestGroup(places: readonly Place[], by: 'user' | 'namespace'): reado
   const groups = new Map<string, Place[]>();
   let largest: readonly Place[] = [];
   for (const place of places) {
-    const group = groups.get(place[by]) ?? [];
-    groups.set(place[by], group);
+    const group = groups.getOrInsert(place[by], []);
     if (group.push(place) >= largest.length) largest = group;
   }
   return largest;

@@ -21,9 +21,7 @@ class Flow<Job> {
   ) {}
 
   part(name: string): Flow<Job> {
-    const part = this.parts.get(name) ?? new Flow(name, this, this.virtualTime);
-    this.parts.set(name, part);
-    return part;
+    return this.parts.getOrInsertComputed(name, () => new Flow(name, this, this.virtualTime));
   }
 
   /** A flow without jobs is forgotten. */

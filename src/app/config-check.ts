@@ -8,7 +8,7 @@ import type { HaproxyChecker } from '../check/haproxy-checker.js';
 import { loadConfig } from '../config/load-config.js';
 import { type RenderConfig, templatesOf } from '../config/render-config.js';
 import { withSuspectSettings } from '../config/settings/suspect-settings.js';
-import { limitOf } from '../util/limited-signal.js';
+import { orTimeout, unlessAborted } from '../util/limited-signal.js';
 import { SHIPPED_CONFIG } from '../util/package-root.js';
 import { checkConfig } from './check-config.js';
 import { openChecker } from './runtime.js';
@@ -39,18 +39,14 @@ export function configCheck(options: ConfigCheckOptions): ConfigCheck {
       return unchecked('it has new templates; check them with rendergate config --check');
     const own = inUse === undefined ? openChecker({ ...options, config: known }) : undefined;
     const checker = restricted(inUse?.checker ?? (own as Checker), options.trustsCallers);
-    const limit = limitOf(call.signal, call.receivedAt + budgetOf(call.timeout, known.admission) - performance.now());
+    const limit = orTimeout(call.signal, call.receivedAt + budgetOf(call.timeout, known.admission) - performance.now());
     isBusy = true;
-    const checking = compare(config, inUse?.config, (one) => checkConfig(one, limit.signal, checker)).finally(() => {
+    const checking = compare(config, inUse?.config, (one) => checkConfig(one, limit, checker)).finally(() => {
       isBusy = false;
-      limit.lift();
       void (own as HaproxyChecker | undefined)?.close();
     });
     // Ending a template that never returns takes longer than the review may.
-    const late = new Promise<ConfigVerdict>((resolve) =>
-      limit.signal.addEventListener('abort', () => resolve(unchecked('it took too long'))),
-    );
-    return Promise.race([checking, late]);
+    return (await unlessAborted(checking, limit)) ? checking : unchecked('it took too long');
   };
 }
 

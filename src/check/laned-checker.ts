@@ -1,6 +1,5 @@
 import { performance } from 'node:perf_hooks';
 import type { CheckSettings } from '../config/render-config.js';
-import { firstOf } from '../util/limited-signal.js';
 import { ABORTED, outcomeOf } from './messages/check-outcome.js';
 import { CheckPools, poolOf } from './check-pools.js';
 import type { CheckEnd, CheckRunner } from './check-runner.js';
@@ -61,12 +60,7 @@ export class LanedChecker implements HaproxyChecker {
   private async judge(request: CheckRequest): Promise<CheckOutcome> {
     const { hindrance } = this.runner;
     if (hindrance !== undefined) return this.told(hindrance, [], 0);
-    const abort = firstOf(request.signal, this.closing.signal);
-    try {
-      return await this.judgeInTurn({ ...request, signal: abort.signal });
-    } finally {
-      abort.lift();
-    }
+    return this.judgeInTurn({ ...request, signal: AbortSignal.any([request.signal, this.closing.signal]) });
   }
 
   private async judgeInTurn(request: CheckRequest): Promise<CheckOutcome> {

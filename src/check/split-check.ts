@@ -1,6 +1,5 @@
 // Divides the certificates of a full check among several processes. docs/internals/scoped-checks.md has the argument.
 import { MAIN_FILE } from '../config/render-config.js';
-import { firstOf } from '../util/limited-signal.js';
 import type { Checker, CheckFile, CheckOutcome, CheckRequest } from './checker.js';
 
 /** Every part loads the whole text again, so fewer certificates save no time. */
@@ -19,7 +18,7 @@ export async function checkInParts(checker: Checker, request: CheckRequest, maxP
   const whole = (): Promise<CheckOutcome> => checker.check({ ...request, files: () => Promise.resolve(files) });
   if (parts.length === 1) return whole();
   const failed = new AbortController();
-  const { signal, lift } = firstOf(request.signal, failed.signal);
+  const signal = AbortSignal.any([request.signal, failed.signal]);
   const failures: CheckOutcome[] = [];
   const run = async (part: readonly CheckFile[], index: number): Promise<CheckOutcome> => {
     // The request's own lane has one slot less than `check.concurrency`.
@@ -28,7 +27,7 @@ export async function checkInParts(checker: Checker, request: CheckRequest, maxP
     if (outcome.kind !== 'passed' && failures.push(outcome) === 1) failed.abort();
     return outcome;
   };
-  const outcomes = await Promise.all(parts.map(run)).finally(lift);
+  const outcomes = await Promise.all(parts.map(run));
   if (failures[0] !== undefined) return failures[0].kind === 'refused' ? whole() : failures[0];
   const warnings = outcomes.flatMap((outcome) => (outcome.kind === 'passed' ? outcome.warnings : []));
   return {

@@ -300,6 +300,8 @@ declare module 'rendergate' {
   function inspectPem(block: string, key?: string): PemReport;
   /** Milliseconds since 1970 as an RFC 3339 time in UTC. */
   function isoTime(ms: number): string;
+  /** The Levenshtein distance. Its cost is the product of the lengths. */
+  function editDistance(left: string, right: string): number;
   /** When an Event applies, in milliseconds since 1970. `metric` exports `from`. */
   interface EventSchedule {
     from?: number;

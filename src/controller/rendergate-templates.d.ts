@@ -71,6 +71,7 @@ declare const lines: typeof import('rendergate').lines;
 declare const inspectPem: typeof import('rendergate').inspectPem;
 declare const parseCertificate: typeof import('rendergate').parseCertificate;
 declare const parsePublicKey: typeof import('rendergate').parsePublicKey;
+declare const editDistance: typeof import('rendergate').editDistance;
 declare const isoTime: typeof import('rendergate').isoTime;
 declare const base64Decode: typeof import('rendergate').base64Decode;
 declare const base64Encode: typeof import('rendergate').base64Encode;

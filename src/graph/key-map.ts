@@ -58,8 +58,7 @@ export class KeyMap {
     for (const [key, number] of changes) {
       size += Number(number !== undefined) - Number(this.get(key) !== undefined);
       const at = this.bucketOf(key);
-      const bucket = own.get(at) ?? new Map(this.buckets.get(at));
-      own.set(at, bucket);
+      const bucket = own.getOrInsertComputed(at, () => new Map(this.buckets.get(at)));
       changeCount -= bucket.size;
       if (number === this.base.get(key)) bucket.delete(key);
       else bucket.set(key, number);

@@ -1,5 +1,5 @@
 import type { HttpSettings } from '../config/render-config.js';
-import { limitOf } from '../util/limited-signal.js';
+import { orTimeout } from '../util/limited-signal.js';
 import { messageOf } from '../util/system-error.js';
 import type { Fetched } from './fetch-text.js';
 
@@ -23,13 +23,11 @@ export async function fetchClusterKeys(
   { timeoutMs }: HttpSettings,
   caller: AbortSignal,
 ): Promise<Fetched> {
-  const { signal, lift } = limitOf(caller, timeoutMs);
+  const signal = orTimeout(caller, timeoutMs);
   try {
     const keys = await apiServer.json({ path: PATH, accept: 'application/jwk-set+json', signal });
     return { kind: 'text', text: JSON.stringify(keys), validators: {} };
   } catch (error) {
     return { kind: 'failed', why: signal.aborted ? `it did not answer within ${timeoutMs} ms` : messageOf(error) };
-  } finally {
-    lift();
   }
 }

@@ -1,4 +1,4 @@
-import { type Dispatcher, EnvHttpProxyAgent, Pool } from 'undici';
+import { buildConnector, type Dispatcher, EnvHttpProxyAgent, Pool } from 'undici';
 import { FetchError } from './fetch-text.js';
 
 export interface EgressOptions {
@@ -16,19 +16,24 @@ const LOOPBACK = 'localhost,127.0.0.1,[::1]';
 export function egressAgent({ env, connections, connectMs: timeout, onConnectFailure }: EgressOptions): Dispatcher {
   const excluded = variable(env, 'NO_PROXY');
   const isDirect = excluded.split(/[,\s]/).includes('*');
+  const connect = { timeout, allowH2: false };
+  const connector = buildConnector(connect);
   return new EnvHttpProxyAgent({
     httpProxy: isDirect ? '' : proxyUrl(env, 'HTTP_PROXY'),
     httpsProxy: isDirect ? '' : proxyUrl(env, 'HTTPS_PROXY'),
     noProxy: `${excluded},${LOOPBACK}`,
     // Proxies commonly refuse a tunnel to port 80.
     proxyTunnel: false,
+    // With HTTP/2, `connections` would not limit the requests to an origin.
+    allowH2: false,
     connections,
-    connect: { timeout },
-    proxyTls: { timeout },
-    requestTls: { timeout },
+    // Given the socket, undici would end the attempt with its request, and report no failure of the origin.
+    connect: (options, callback) => void connector(options, callback),
+    proxyTls: connect,
+    requestTls: connect,
     factory: (origin, options) =>
       new Pool(origin, { connections, ...options }).on('connectionError', (url) => onConnectFailure(url.origin)),
-    clientFactory: (origin, options) => new TunnelPool(origin, { ...options, headersTimeout: timeout }),
+    clientFactory: (origin, options) => new TunnelPool(origin, { ...options, allowH2: false, headersTimeout: timeout }),
   });
 }
 

@@ -1,7 +1,7 @@
 import type { Dispatcher } from 'undici';
 import { systemErrorCode } from '../util/system-error.js';
 import type { HttpSettings } from '../config/render-config.js';
-import { limitOf, within } from '../util/limited-signal.js';
+import { orTimeout, within } from '../util/limited-signal.js';
 
 /** The result of a request. Only `failed` leaves the content unknown. */
 export type Fetched =
@@ -46,14 +46,12 @@ const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
  * and its messages contain no data of the request.
  */
 export async function fetchText(agent: Dispatcher, settings: HttpSettings, call: FetchCall): Promise<Fetched> {
-  const limit = limitOf(call.signal, settings.timeoutMs);
+  const limit = orTimeout(call.signal, settings.timeoutMs);
   try {
-    return await follow(agent, settings, { ...call, signal: limit.signal });
+    return await follow(agent, settings, { ...call, signal: limit });
   } catch (error) {
-    const isLate = limit.signal.aborted || systemErrorCode(error) === 'UND_ERR_CONNECT_TIMEOUT';
+    const isLate = limit.aborted || systemErrorCode(error) === 'UND_ERR_CONNECT_TIMEOUT';
     return failed(isLate ? `it did not answer within ${settings.timeoutMs} ms` : causeOf(error));
-  } finally {
-    limit.lift();
   }
 }
 

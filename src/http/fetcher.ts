@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type { Dispatcher } from 'undici';
 import type { HttpSettings } from '../config/render-config.js';
 import { type ApiServerReader, fetchClusterKeys, isClusterKeys } from './cluster-keys.js';
@@ -29,8 +28,6 @@ export class Fetcher {
   readonly #closing = new AbortController();
 
   constructor(private readonly options: FetcherOptions) {
-    // Each request in flight adds a listener.
-    setMaxListeners(0, this.#closing.signal);
     this.#credentials = new Credentials(options.credentials, options.settings);
   }
 
@@ -46,9 +43,7 @@ export class Fetcher {
   }
 
   #queueOf(origin: string): OriginQueue {
-    const queue = this.#queues.get(origin) ?? new OriginQueue();
-    this.#queues.set(origin, queue);
-    return queue;
+    return this.#queues.getOrInsertComputed(origin, () => new OriginQueue());
   }
 
   async #send(url: WatchedUrl, origin: string): Promise<FetchResult> {

@@ -80,9 +80,9 @@ function modelSchema(model: string): z.ZodType {
 /** Builds a schema once, with the rule about the whole model. */
 function cached(key: string, model: string, build: () => z.ZodType<Record<string, unknown>>): z.ZodType {
   const rule = MODEL_RULES[model];
-  const schema = schemas.get(key) ?? (rule === undefined ? build() : build().refine(rule[0], { ...rule[1] }));
-  schemas.set(key, schema);
-  return schema;
+  return schemas.getOrInsertComputed(key, () =>
+    rule === undefined ? build() : build().refine(rule[0], { ...rule[1] }),
+  );
 }
 
 function objectSchema(model: string): z.ZodType<Record<string, unknown>> {

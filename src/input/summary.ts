@@ -33,9 +33,7 @@ export class Summary {
   }
 
   skip({ subject, reason, gap }: Skip): void {
-    const subjects = this.#skipped.get(reason) ?? [];
-    subjects.push(subject);
-    this.#skipped.set(reason, subjects);
+    this.#skipped.getOrInsert(reason, []).push(subject);
     if (gap !== undefined) this.gaps.push({ subject, reason, gap });
   }
 

@@ -22,8 +22,7 @@ export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
       isOnDemand,
       isSupporting: isSupporting(resource, resources),
     };
-    for (const apiVersion of apiVersionsOf(resource))
-      byKind.set(`${apiVersion} ${kind}`, [...(byKind.get(`${apiVersion} ${kind}`) ?? []), accepted]);
+    for (const apiVersion of apiVersionsOf(resource)) byKind.getOrInsert(`${apiVersion} ${kind}`, []).push(accepted);
   }
   return (apiVersion, kind) => byKind.get(`${apiVersion} ${kind}`) ?? [];
 }

@@ -12,6 +12,7 @@ import {
 import { join, relative, sep } from 'node:path';
 import { MAX_FILE_BYTES, TOO_LARGE } from './manifest.js';
 import { systemErrorCode } from '../util/system-error.js';
+import { decodeText } from '../util/decode-text.js';
 
 /** Paths here are relative to the directory, with `/`, so that path order is the same everywhere. */
 
@@ -162,19 +163,12 @@ function readUpTo(descriptor: number, size: number): Buffer {
 
 /** A half-written file may end inside a character; taking a replacement for it would change an object. */
 export function decode(bytes: Buffer): FileReading {
-  const encoding = BYTE_ORDER_MARKS.get(bytes.toString('hex', 0, 2)) ?? 'UTF-8';
   try {
-    return { kind: 'text', text: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
+    return { kind: 'text', text: decodeText(bytes) };
   } catch {
-    return { kind: 'unreadable', message: `is not ${encoding} text` };
+    return { kind: 'unreadable', message: 'is not UTF-8 text' };
   }
 }
-
-/** Windows PowerShell writes UTF-16 with `>`. kubectl recognizes it by the byte order mark. */
-const BYTE_ORDER_MARKS: ReadonlyMap<string, string> = new Map([
-  ['fffe', 'UTF-16LE'],
-  ['feff', 'UTF-16BE'],
-]);
 
 function failure(error: unknown): FileReading {
   const code = systemErrorCode(error);

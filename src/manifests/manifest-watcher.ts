@@ -209,8 +209,7 @@ export class ManifestWatcher {
         this.#missing.delete(file);
         continue;
       }
-      const since = this.#missing.get(file) ?? now;
-      this.#missing.set(file, since);
+      const since = this.#missing.getOrInsert(file, now);
       wait = Math.max(wait, since + this.options.goneMs - now);
     }
     const waited = now - (this.#firstEvent ?? now);

@@ -24,8 +24,7 @@ export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'rea
 
   apply(changes: readonly ObjectChange[]): void {
     for (const change of changes) {
-      const objects = this.#byAlias.get(change.alias) ?? new Map<string, ObjectChange>();
-      this.#byAlias.set(change.alias, objects);
+      const objects = this.#byAlias.getOrInsert(change.alias, new Map());
       if (change.text === undefined) objects.delete(keyOf(change));
       else objects.set(keyOf(change), change);
     }

@@ -4,7 +4,6 @@ import type { RenderHandles } from '../render/host/render-handles.js';
 import { objectLabel } from '../render/protocol/keys.js';
 import type { ReconcileReply } from '../render/protocol/messages.js';
 import type { StoredQuarantine } from '../render/protocol/objects.js';
-import { firstOf } from '../util/limited-signal.js';
 import type { Audit } from './audit.js';
 import type { ColdWatch } from './cold-watch.js';
 import type { QuarantineReport } from './quarantine-report.js';
@@ -106,9 +105,9 @@ export class Cycle {
 
   async #settle(first: Rendered): Promise<Result> {
     const { role, superseded, quarantine } = this.context;
-    const { signal, lift } = firstOf(role.signal, ...(superseded === undefined ? [] : [superseded]));
+    const signal = AbortSignal.any([role.signal, ...(superseded === undefined ? [] : [superseded])]);
     const options = { ...this.options, quarantined: quarantine.entries, render: () => this.#render(), signal };
-    const settled = await settle(first, options).finally(lift);
+    const settled = await settle(first, options);
     if (superseded?.aborted === true) return { result: 'cancelled' };
     switch (settled.kind) {
       case 'passed':

@@ -1,7 +1,16 @@
-import { closeSync, fchmodSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  fchmodSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
-import { makeFolder } from '../util/make-folder.js';
 import { systemErrorCode } from '../util/system-error.js';
 
 /**
@@ -45,7 +54,7 @@ function renameCorrupt(file: string): string | undefined {
 export function writeState(file: string, state: unknown, log?: Logger): boolean {
   const next = `${file}.tmp`;
   try {
-    makeFolder(dirname(file));
+    mkdirSync(dirname(file), { recursive: true });
     rmSync(next, { force: true });
     writeNew(next, JSON.stringify(state));
     renameSync(next, file);

@@ -1,10 +1,10 @@
+import { mkdirSync } from 'node:fs';
 import { X509Certificate, randomBytes } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { checkPair, covers } from '../cluster/certificates/certificate-pair.js';
 import { type IssuedCertificate, issueCertificate } from '../cluster/certificates/issue-certificate.js';
-import { makeFolder } from '../util/make-folder.js';
 
 const FILES = { cert: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '::1'];
@@ -26,7 +26,7 @@ export async function developmentCertificate(directory: string, names: readonly 
     authority: 'rendergate development CA',
     lifetimeMs: LIFETIME_MS,
   });
-  makeFolder(directory);
+  mkdirSync(directory, { recursive: true });
   // A crash between these writes leaves mismatched files, which the next start detects and replaces.
   await writeAtomically(join(directory, FILES.key), fresh.key, 0o600);
   await writeAtomically(join(directory, FILES.cert), fresh.cert, 0o644);

@@ -61,7 +61,7 @@ export interface RunningServer {
 
 /**
  * The API server reuses an idle connection for up to 90 s. The keep-alive must be longer, or a request could meet a
- * closing socket. Node 20 needs headersTimeout <= requestTimeout, and counts idle time in neither.
+ * closing socket. Node needs headersTimeout <= requestTimeout, and counts idle time in neither.
  */
 const TIMEOUTS: ServerTimeouts = { keepAliveMs: 125_000, headersMs: 20_000, requestMs: 30_000 };
 const HANDSHAKE_TIMEOUT_MS = 10_000;

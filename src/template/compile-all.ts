@@ -14,16 +14,15 @@ const known = new WeakMap<TemplateSource, CompiledTemplate>();
 
 /** Compiles a template that is not one of bindings, or throws TemplateCompileError. */
 export function compileRendered(source: TemplateSource): CompiledTemplate {
-  const compiled = known.get(source) ?? precompiled('template', source) ?? compileTemplate(source, BOUND_NAMES);
-  known.set(source, compiled);
-  return compiled;
+  return known.getOrInsertComputed(
+    source,
+    () => precompiled('template', source) ?? compileTemplate(source, BOUND_NAMES),
+  );
 }
 
 /** Compiles a module once, or throws TemplateCompileError. */
 export function compiledModule(source: TemplateSource): CompiledTemplate {
-  const compiled = known.get(source) ?? precompiled('module', source) ?? compileModule(source);
-  known.set(source, compiled);
-  return compiled;
+  return known.getOrInsertComputed(source, () => precompiled('module', source) ?? compileModule(source));
 }
 
 /** Compiles every template and module of a configuration, or throws the first TemplateCompileError. */

@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
-import { dump } from 'js-yaml';
+import { distance } from 'fastest-levenshtein';
 import { isCidr } from '../util/is-cidr.js';
 import { inspectPem, type PemReport } from '../x509/pem.js';
 import { parsePublicKey, type PublicKeyInfo } from '../x509/public-key.js';
 import { cachedRecently } from '../util/text-cache.js';
+import { writeYaml } from '../util/yaml.js';
 import { type CertificateInfo, parseCertificate } from '../x509/certificate.js';
 import { type FailOptions, FieldFault, shown, TemplateFault } from './faults.js';
 
@@ -16,11 +17,12 @@ export const HELPERS = {
   base64Encode: (text: string): string => Buffer.from(String(text), 'utf8').toString('base64'),
   sha256: (text: string): string => hash('sha256', String(text)),
   toJson: (value: unknown): string => JSON.stringify(value) ?? 'null',
-  toYaml: (value: unknown): string => dump(value, { sortKeys: true, lineWidth: -1, noRefs: true }),
+  toYaml: (value: unknown): string => writeYaml(value, { sortKeys: true }),
   parseCertificate: (pem: string): CertificateInfo | undefined => parseCertificate(String(pem)),
   parsePublicKey: (text: string): PublicKeyInfo | undefined => parsePublicKey(String(text)),
   inspectPem: (block: string, key?: string): PemReport => inspectPem(String(block), String(key ?? '')),
   isoTime: (ms: number): string => new Date(Number(ms)).toISOString().replace('.000Z', 'Z'),
+  editDistance: (left: string, right: string): number => distance(String(left), String(right)),
   sortBy,
   unique: (values: readonly unknown[]): unknown[] => [...new Set(values)],
   isIp: (text: unknown): boolean => typeof text === 'string' && isIP(text) !== 0,

@@ -7,7 +7,7 @@ import type { ReadTemplate } from '../config/code/templates.js';
 import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
 import { parseConfig } from '../config/parse-config.js';
 import { type ConfigDiagnostic, ConfigError, type RenderConfig } from '../config/render-config.js';
-import { decode, memoryReader, readOrThrow, templateReader } from '../config/source/read-files.js';
+import { memoryReader, readOrThrow, templateReader } from '../config/source/read-files.js';
 import { applyValues, documentOfValues, documentText } from '../install/installed-config.js';
 import { type InstallOptions, NAME } from '../install/manifest.js';
 import { describesProxy } from '../install/proxy.js';
@@ -17,6 +17,7 @@ import { type ParsedValues, parseValues, type ValuesFile } from '../install/valu
 import { SHIPPED_CONFIG } from '../util/package-root.js';
 import { messageOf, systemErrorCode } from '../util/system-error.js';
 import { UsageError } from '../util/usage-error.js';
+import { decodeText } from '../util/decode-text.js';
 
 /** The text of a RenderConfig, and the files that it names. */
 export interface ConfigText {
@@ -107,7 +108,7 @@ function placingMistakes(load: () => RenderConfig, place: (one: ConfigDiagnostic
 
 function readValuesFile(name: string): ValuesFile {
   try {
-    return { name, text: decode(readFileSync(name === '-' ? 0 : name)) };
+    return { name, text: decodeText(readFileSync(name === '-' ? 0 : name)) };
   } catch (error) {
     const isFolder = systemErrorCode(error) === 'EISDIR';
     const cause = isFolder

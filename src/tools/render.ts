@@ -1,6 +1,5 @@
-import { chmodSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { makeFolder } from '../util/make-folder.js';
 import { loadServedResources } from '../input/resources.js';
 import { warn } from '../input/summary.js';
 import { refLabel } from '../render/protocol/keys.js';
@@ -69,7 +68,7 @@ function notRendered(why: string): number {
 
 function writeFile(directory: string, file: FlatFile): void {
   const path = join(directory, file.name);
-  makeFolder(dirname(path));
+  mkdirSync(dirname(path), { recursive: true });
   const mode = fileMode(file.sensitive, file.text);
   writeFileSync(path, file.text, { mode });
   // Overwriting a file keeps its old mode.

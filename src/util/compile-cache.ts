@@ -5,14 +5,8 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 
-/** The part of node:module that Node 20 lacks. */
-export interface CacheApi {
-  enableCompileCache(directory: string): unknown;
-  getCompileCacheDir(): string | undefined;
-  flushCompileCache(): void;
-}
+export type CacheApi = Pick<typeof Module, 'enableCompileCache' | 'getCompileCacheDir'>;
 
-const NODE = 'flushCompileCache' in Module ? (Module as unknown as CacheApi) : undefined;
 const DIRECTORY_FOR_THREADS = 'rendergate:compile-cache';
 const WRITABLE_BY_OTHERS = 0o022;
 const OPEN_TO_OTHERS = 0o077;
@@ -23,8 +17,8 @@ export function shippedCache(bundle: string): string {
 }
 
 /** Applies to the modules that are imported afterwards. Without a directory that is safe, there is no cache. */
-export function useCompileCache(bundle: string, node: CacheApi | undefined = NODE): void {
-  if (node === undefined || node.getCompileCacheDir() !== undefined) return;
+export function useCompileCache(bundle: string, node: CacheApi = Module): void {
+  if (node.getCompileCacheDir() !== undefined) return;
   try {
     const shipped = shippedCache(bundle);
     const directory = isProtected(shipped) ? linkTo(shipped, node) : useOwnCache(bundle, node);
@@ -37,14 +31,14 @@ export function useCompileCache(bundle: string, node: CacheApi | undefined = NOD
 /** Loads the code of a worker thread through the cache of the main thread. */
 export async function loadInThread(load: () => Promise<unknown>): Promise<void> {
   const directory = getEnvironmentData(DIRECTORY_FOR_THREADS) as string | undefined;
-  if (directory !== undefined) NODE?.enableCompileCache(directory);
+  if (directory !== undefined) Module.enableCompileCache(directory);
   await load();
   saveCompileCache();
 }
 
 /** Node saves the cache only at a regular end, which a thread or a killed server does not reach. */
 export function saveCompileCache(): void {
-  NODE?.flushCompileCache();
+  Module.flushCompileCache();
 }
 
 /**

@@ -3,16 +3,9 @@ const FULL_SHARE = 0.9;
 const HEADROOM = 1.25;
 const MAX_STRETCH = 4;
 
-interface ThreadUsage {
-  readonly threadCpuUsage?: () => NodeJS.CpuUsage;
-}
-
-/**
- * The CPU time of this thread, which stands still while the process is paused or waits for a CPU. Node.js 20 reports only
- * that of the whole process, so callers cap a difference at the wall time.
- */
+/** The CPU time of this thread, which stands still while the process is paused or waits for a CPU. */
 export function cpuTimeMs(): number {
-  const { user, system } = (process as ThreadUsage).threadCpuUsage?.() ?? process.cpuUsage();
+  const { user, system } = process.threadCpuUsage();
   return (user + system) / 1000;
 }
 

@@ -20,7 +20,7 @@ export class FairQueue<Value> implements Iterable<[string, Value]> {
   add(key: string, value: Value): boolean {
     const owner = this.ownerOf(value);
     this.#entries.set(key, value);
-    this.#keysByOwner.set(owner, (this.#keysByOwner.get(owner) ?? new Set<string>()).add(key));
+    this.#keysByOwner.getOrInsert(owner, new Set()).add(key);
     if (this.#entries.size <= this.capacity) return false;
     let largest = new Set<string>();
     for (const keys of this.#keysByOwner.values()) if (keys.size > largest.size) largest = keys;

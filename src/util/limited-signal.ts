@@ -1,38 +1,6 @@
-/**
- * A signal that aborts with the caller's, or after `ms`. Call `lift` to release it. AbortSignal.any over
- * AbortSignal.timeout is unsafe on Node 20, where the timeout's signal can be garbage collected before it fires.
- */
-export function limitOf(caller: AbortSignal, ms: number): { readonly signal: AbortSignal; readonly lift: () => void } {
-  const limit = new AbortController();
-  const stop = (): void => limit.abort();
-  const timer = setTimeout(stop, Math.max(0, ms));
-  if (caller.aborted) stop();
-  caller.addEventListener('abort', stop);
-  return {
-    signal: limit.signal,
-    lift: () => {
-      clearTimeout(timer);
-      caller.removeEventListener('abort', stop);
-    },
-  };
-}
-
-/**
- * A signal that aborts with any source. Call `lift` to release it. On Node 20, AbortSignal.any leaks on long-lived
- * signals.
- */
-export function firstOf(...sources: readonly AbortSignal[]): {
-  readonly signal: AbortSignal;
-  readonly lift: () => void;
-} {
-  const first = new AbortController();
-  const stop = (): void => first.abort();
-  if (sources.some((source) => source.aborted)) stop();
-  for (const source of sources) source.addEventListener('abort', stop);
-  return {
-    signal: first.signal,
-    lift: () => sources.forEach((source) => source.removeEventListener('abort', stop)),
-  };
+/** Aborts with the caller's signal, or after `ms`, which may be a fraction or have passed. */
+export function orTimeout(caller: AbortSignal, ms: number): AbortSignal {
+  return AbortSignal.any([caller, AbortSignal.timeout(Math.max(0, Math.ceil(ms)))]);
 }
 
 /** Waits for the work. Returns false if the signal aborts first. */

@@ -32,7 +32,7 @@ it("keeps the user's own settings", () => {
   });
 });
 
-it.each([{ platform: 'win32' }, { send: () => true }, { execve: undefined }])('goes on as it is with %p', (fields) => {
+it.each([{ platform: 'win32' }, { send: () => true }])('goes on as it is with %p', (fields) => {
   expect(restartOf(fields)).toBeUndefined();
 });
 

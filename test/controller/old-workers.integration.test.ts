@@ -108,6 +108,7 @@ describe('after a reload', () => {
     const identity = { servername: host, rejectUnauthorized: false, ...clientPair };
     const socket = isTls ? connectTls({ socket: plain, ...identity }) : plain;
     sockets.push(socket);
+    if (isTls) await once(socket, 'secureConnect');
     const agent = Object.assign(new Agent({ keepAlive: true }), { createConnection: () => socket });
     const ask = async ({ headers, ...options }: RequestOptions = {}, body?: string): Promise<Reply> => {
       const sent = request({ agent, headers: { host, ...headers }, ...options }).end(body);

@@ -23,7 +23,6 @@ function cacheInUse(entries?: string): string | undefined {
   useCompileCache(bundle, {
     enableCompileCache: (directory) => mkdirSync((entries = join(directory, 'tag')), { recursive: true }),
     getCompileCacheDir: () => entries,
-    flushCompileCache() {},
   });
   return entries;
 }

@@ -61,11 +61,7 @@ function outcomeOf(inputs: Inputs, read: ReadTemplate): RenderConfig | ConfigErr
 }
 
 function recording<T>(read: (name: string) => T, answers: Map<string, T>): (name: string) => T {
-  return (name) => {
-    const answer = answers.get(name) ?? read(name);
-    answers.set(name, answer);
-    return answer;
-  };
+  return (name) => answers.getOrInsertComputed(name, () => read(name));
 }
 
 function textsOf({ files }: Inputs): [string, string][] {

@@ -1,11 +1,10 @@
-import { accessSync, constants } from 'node:fs';
-import { makeFolder } from '../../util/make-folder.js';
+import { accessSync, constants, mkdirSync } from 'node:fs';
 import { UsageError } from '../../util/usage-error.js';
 
 /** Creates the directory of an option and checks that it is writable. Throws UsageError. */
 export function openFolder(option: string, path: string): void {
   try {
-    makeFolder(path);
+    mkdirSync(path, { recursive: true });
     accessSync(path, constants.W_OK);
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;

@@ -1,5 +1,4 @@
 import type { ReloadFlags, ReloadObservers } from './open-reloader.js';
-import type { Opened } from './opened.js';
 import type { Iteration } from '../iterations/iteration.js';
 import type { LeaderTasks } from '../leader-tasks.js';
 import type { ServerFacts } from '../pod-facts.js';
@@ -24,7 +23,7 @@ export interface PublishObservers extends ReloadObservers {
   readonly leaderTasks: Pick<LeaderTasks, 'eachTerm' | 'termNumber'>;
   readonly iteration: () => Pick<Iteration, 'publishedAgeMs' | 'liveEndpoints' | 'withdrawals'> | undefined;
   /** Takes what has to be closed at shutdown. */
-  readonly onOpen: (part: Opened['watches'][number]) => void;
+  readonly onOpen: (part: { close(): void }) => void;
 }
 
 export interface Publishing extends Pick<RuntimeOptions, 'publishTo' | 'reloader' | 'directory'> {

@@ -79,17 +79,15 @@ export class CheckLines {
   }
 
   private sectionsOf(file: string): readonly Section[] {
-    const known = this.sections.get(file) ?? (isConfiguration(file) ? locateSections(this.linesOf(file)) : []);
-    this.sections.set(file, known);
-    return known;
+    return this.sections.getOrInsertComputed(file, () =>
+      isConfiguration(file) ? locateSections(this.linesOf(file)) : [],
+    );
   }
 
   private linesOf(name: string): readonly string[] {
     const file = this.files.get(name);
     if (file === undefined || file.sensitive) return [];
-    const known = this.split.get(name) ?? redactUsers(file.text).split('\n');
-    this.split.set(name, known);
-    return known;
+    return this.split.getOrInsertComputed(name, () => redactUsers(file.text).split('\n'));
   }
 }
 

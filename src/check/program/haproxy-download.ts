@@ -1,5 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findProgram } from './find-program.js';
 import { haproxyCache, haproxyInstallCommand, systemIds } from './haproxy-location.js';
@@ -38,22 +47,19 @@ export function ensureHaproxy(report: (line: string) => void): boolean {
 /** The target appears by one rename, after the program has been seen to start. */
 function install(target: string): void {
   mkdirSync(dirname(target), { recursive: true });
-  const work = mkdtempSync(`${target}-`);
-  try {
-    const staged = join(work, 'haproxy');
-    const launcher = join(staged, 'bin', 'haproxy');
-    mkdirSync(dirname(launcher), { recursive: true });
-    for (const archive of download(work)) run('dpkg-deb', ['--extract', archive, join(staged, 'root')], work);
-    writeFileSync(launcher, LAUNCHER);
-    for (const path of [dirname(target), staged, dirname(launcher), launcher]) chmodSync(path, 0o755);
-    run(launcher, ['-v'], work);
-    // Another process may have finished first.
-    if (existsSync(join(target, 'bin', 'haproxy'))) return;
-    rmSync(target, { recursive: true, force: true });
-    renameSync(staged, target);
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(`${target}-`);
+  const work = folder.path;
+  const staged = join(work, 'haproxy');
+  const launcher = join(staged, 'bin', 'haproxy');
+  mkdirSync(dirname(launcher), { recursive: true });
+  for (const archive of download(work)) run('dpkg-deb', ['--extract', archive, join(staged, 'root')], work);
+  writeFileSync(launcher, LAUNCHER);
+  for (const path of [dirname(target), staged, dirname(launcher), launcher]) chmodSync(path, 0o755);
+  run(launcher, ['-v'], work);
+  // Another process may have finished first.
+  if (existsSync(join(target, 'bin', 'haproxy'))) return;
+  rmSync(target, { recursive: true, force: true });
+  renameSync(staged, target);
 }
 
 /**

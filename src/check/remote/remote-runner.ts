@@ -19,7 +19,7 @@ import { type CheckFile, NO_TIMEOUT } from '../checker.js';
 import { type HaproxyChecker, LanedChecker } from '../laned-checker.js';
 import { RemoteWatch } from './remote-watch.js';
 import { errorCode } from '../local/run-program.js';
-import { limitOf } from '../../util/limited-signal.js';
+import { orTimeout } from '../../util/limited-signal.js';
 
 export interface RemoteCheckerOptions {
   readonly settings: CheckSettings;
@@ -76,19 +76,17 @@ class RemoteRunner implements CheckRunner {
     if (bytes > limits.bytes) return none('failed', tooLarge(`${bytes} bytes`, limits.bytes));
     if (files.length > limits.files) return none('failed', tooLarge(`${files.length} files`, limits.files));
     const withinMs = Math.min((timeoutMs ?? settings.timeoutMs) + graceMs, NO_TIMEOUT);
-    const call = limitOf(signal, withinMs);
+    const call = orTimeout(signal, withinMs);
     try {
       const headers = {
         'content-length': bytes,
         [POOL_HEADER]: pool,
         ...(timeoutMs !== undefined && { [TIMEOUT_HEADER]: timeoutMs }),
       };
-      return this.understood(await this.post(parts, headers, call.signal));
+      return this.understood(await this.post(parts, headers, call));
     } catch (error) {
       if (signal.aborted) return { kind: 'aborted' };
-      return call.signal.aborted ? none('timeout', late(withinMs)) : this.lost(error);
-    } finally {
-      call.lift();
+      return call.aborted ? none('timeout', late(withinMs)) : this.lost(error);
     }
   }
 

@@ -31,8 +31,7 @@ export class RemoteWatch {
   #ping: RemotePing | undefined;
   #isClosed = false;
   /** One promise for all callers, because every check asks for the version. */
-  #pendingVersion:
-    { readonly version: Promise<string | undefined>; resolve(version: string | undefined): void } | undefined;
+  #pendingVersion: PromiseWithResolvers<string | undefined> | undefined;
 
   constructor(
     private readonly socket: string,
@@ -59,12 +58,8 @@ export class RemoteWatch {
   /** Waits for a connection. Undefined if the checker reports no version, or after `close`. */
   version(): Promise<string | undefined> {
     if (this.#hello !== undefined || this.#isClosed) return Promise.resolve(this.#hello?.version);
-    if (this.#pendingVersion === undefined) {
-      let settle: (version: string | undefined) => void = () => undefined;
-      const version = new Promise<string | undefined>((resolve) => (settle = resolve));
-      this.#pendingVersion = { version, resolve: settle };
-    }
-    return this.#pendingVersion.version;
+    this.#pendingVersion ??= Promise.withResolvers();
+    return this.#pendingVersion.promise;
   }
 
   close(): void {

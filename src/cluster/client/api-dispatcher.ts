@@ -8,24 +8,28 @@ export interface PoolTimeouts {
   readonly idleMs: number;
 }
 
-/** A connection pool to the API server, through the kubeconfig's proxy-url if it has one. */
+/**
+ * A connection pool to the API server, through the kubeconfig's proxy-url if it has one. It speaks HTTP/1.1: with HTTP/2, the
+ * watches and the renewals of the Lease would share one connection, and a silent one would stall them all.
+ */
 export function apiDispatcher(
   tls: TlsSettings,
   proxyUrl: string | undefined,
   { connectMs: timeout, idleMs }: PoolTimeouts,
 ): Dispatcher {
-  const idle = { keepAliveTimeout: idleMs, keepAliveMaxTimeout: idleMs };
-  const connect = { ...tls, keepAlive: true, timeout };
-  if (proxyUrl === undefined) return new Agent({ ...idle, connect });
+  const pool = { allowH2: false, keepAliveTimeout: idleMs, keepAliveMaxTimeout: idleMs };
+  const connect = { ...tls, allowH2: false, keepAlive: true, timeout };
+  if (proxyUrl === undefined) return new Agent({ ...pool, connect });
   // Given proxyTls, undici would speak TLS to a SOCKS proxy.
-  if (new URL(proxyUrl).protocol === 'socks5:') return new ProxyAgent({ ...idle, uri: proxyUrl, requestTls: tls });
+  if (new URL(proxyUrl).protocol === 'socks5:')
+    return new ProxyAgent({ ...pool, uri: proxyUrl, requestTls: { ...tls, allowH2: false } });
   // As in kubectl, an HTTPS proxy is verified with the cluster's settings.
   return new ProxyAgent({
-    ...idle,
+    ...pool,
     uri: proxyUrl,
     requestTls: connect,
     proxyTls: connect,
-    clientFactory: (origin, options) => new TunnelPool(origin, { ...options, headersTimeout: timeout }),
+    clientFactory: (origin, options) => new TunnelPool(origin, { ...options, allowH2: false, headersTimeout: timeout }),
   });
 }
 

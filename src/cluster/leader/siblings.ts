@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
 import { Agent } from 'undici';
-import { limitOf, within } from '../../util/limited-signal.js';
+import { orTimeout, within } from '../../util/limited-signal.js';
 import type { ApiClient } from '../client/api-client.js';
 import { endpointSlices, originOf } from '../client/endpoint-slices.js';
 import { messageOf } from '../../util/system-error.js';
@@ -77,7 +77,7 @@ export class Siblings {
   async hasVerified(output: string): Promise<boolean> {
     const ca = this.options.ca();
     if (ca === undefined) return false;
-    const { signal, lift } = limitOf(this.#closing.signal, VERIFIED_LIMIT_MS);
+    const signal = orTimeout(this.#closing.signal, VERIFIED_LIMIT_MS);
     const agent = this.#agent(ca, VERIFIED_LIMIT_MS);
     try {
       const origins = (await this.#readyOrigins(signal)).slice(0, MAX_SIBLINGS);
@@ -86,7 +86,6 @@ export class Siblings {
     } catch {
       return false;
     } finally {
-      lift();
       void agent.destroy();
     }
   }
@@ -155,6 +154,7 @@ export class Siblings {
   /** A new pool each time leaves no connection open and picks up a replaced CA. */
   #agent(ca: string, timeout: number): Agent {
     return new Agent({
+      allowH2: false,
       connect: { ...(ca === '' ? {} : { ca }), servername: this.options.serverName, rejectUnauthorized: true, timeout },
       maxResponseSize: MAX_BODY_BYTES,
     });

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { WatchedResource } from '../../config/render-config.js';
-import { firstOf } from '../../util/limited-signal.js';
 import type { ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import type { ApiClient } from '../client/api-client.js';
 import { hasStatus } from '../client/api-error.js';
@@ -70,15 +69,13 @@ export class KubeCluster implements Cluster {
 
   async read(refs: readonly ObjectRef[], signal: AbortSignal): Promise<readonly ObjectChange[] | undefined> {
     const found: ObjectChange[] = [];
-    const ended = firstOf(signal, this.#closing.signal);
+    const ended = AbortSignal.any([signal, this.#closing.signal]);
     try {
-      await inPool(refs, CONCURRENT_READS, async (ref) => void found.push(await this.#read(ref, ended.signal)));
+      await inPool(refs, CONCURRENT_READS, async (ref) => void found.push(await this.#read(ref, ended)));
       return found;
     } catch (error) {
-      if (ended.signal.aborted) return undefined;
+      if (ended.aborted) return undefined;
       throw error;
-    } finally {
-      ended.lift();
     }
   }
 

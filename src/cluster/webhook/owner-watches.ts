@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import { inNamespace } from '../../config/resources/controller-resources.js';
 import type { WatchedResource } from '../../config/render-config.js';
-import { limitOf, unlessAborted } from '../../util/limited-signal.js';
+import { orTimeout, unlessAborted } from '../../util/limited-signal.js';
 import type { ApiClient } from '../client/api-client.js';
 import { KubeCluster } from '../watch/kube-cluster.js';
 import { type Family, OwnerIndex, type OwnNames } from './owner-index.js';
@@ -66,9 +66,8 @@ export class OwnerWatches {
       await synced;
       this.onChange();
     });
-    const limit = limitOf(signal, FIRST_LIST_MS);
-    await unlessAborted(Promise.all(listed), limit.signal);
-    limit.lift();
+    const limit = orTimeout(signal, FIRST_LIST_MS);
+    await unlessAborted(Promise.all(listed), limit);
   }
 
   #warn({ kind, resource }: WatchedResource, problem: string): void {

@@ -44,8 +44,7 @@ export function groupCircles(components: Readonly<Record<string, GroupUse>>): re
 function edgesOf(components: Readonly<Record<string, GroupUse>>): ReadonlyMap<string, readonly Edge[]> {
   const edges = new Map<string, Edge[]>();
   for (const [component, use] of Object.entries(components)) {
-    const own = edges.get(use.group) ?? [];
-    edges.set(use.group, own);
+    const own = edges.getOrInsert(use.group, []);
     const known = new Set([use.group, ...own.map(({ producer }) => producer)]);
     for (const field of ['consumes', 'optionalConsumes'] as const) {
       use[field].forEach((producer, index) => {

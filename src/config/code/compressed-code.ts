@@ -13,9 +13,7 @@ export class CodeDecompressor {
   #room = MAX_MIB * 2 ** 20;
 
   read(compressed: string): Decompressed {
-    const result = this.#known.get(compressed) ?? this.#decompress(compressed);
-    this.#known.set(compressed, result);
-    return result;
+    return this.#known.getOrInsertComputed(compressed, () => this.#decompress(compressed));
   }
 
   #decompress(compressed: string): Decompressed {

@@ -1,3 +1,4 @@
+import { distance } from 'fastest-levenshtein';
 import { type Document, isMap, isScalar, isSeq, type LineCounter, type Node, type Scalar } from 'yaml';
 import type { ConfigDiagnostic } from '../render-config.js';
 
@@ -172,18 +173,4 @@ export function nearest(wrong: string, names: readonly string[]): string | undef
     .map((name) => ({ name, steps: distance(wrong.toLowerCase(), name.toLowerCase()) }))
     .sort((a, b) => a.steps - b.steps);
   return best !== undefined && best.steps <= Math.max(2, wrong.length / 3) ? best.name : undefined;
-}
-
-/** Edit distance (Levenshtein): insertions, removals and replacements of single characters. */
-function distance(left: string, right: string): number {
-  let row = Array.from({ length: right.length + 1 }, (_, at) => at);
-  for (let i = 1; i <= left.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= right.length; j++) {
-      const replaced = (row[j - 1] ?? 0) + (left[i - 1] === right[j - 1] ? 0 : 1);
-      next.push(Math.min(replaced, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[right.length] ?? 0;
 }

@@ -24,7 +24,9 @@ export function parseRepairing(root: unknown, diagnostics: Diagnostics): ConfigD
       // Only a field of `spec` itself is likely to be a setting that is indented too little.
       const settings = entriesOf(valueAt(root, SETTINGS)).map(([name]) => [...SETTINGS, name]);
       const isInSpec = error.issues.every(({ path }) => path.length <= 1);
-      reportIssues(error.issues, root, fieldsOfSchema, diagnostics, isInSpec ? settings : []);
+      // The caller reports this name.
+      const issues = error.issues.filter(({ path }) => !path.includes('__proto__'));
+      reportIssues(issues, root, fieldsOfSchema, diagnostics, isInSpec ? settings : []);
       rest = { ...STAND_IN, spec: structuredClone(ownValue(root, 'spec')) };
       continue;
     }

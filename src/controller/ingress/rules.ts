@@ -25,11 +25,7 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
   const keys = new Set<string>();
   const matching = pathMatchingOf(instance, settings.nginx);
 
-  const addHost = (host: string) => {
-    const routes = hosts.get(host) ?? [];
-    hosts.set(host, routes);
-    return routes;
-  };
+  const addHost = (host: string) => hosts.getOrInsert(host, []);
 
   const addRoute = (host: string, given: IngressPath, field: string) => {
     const type = parsePathType(given.pathType, `${field}.pathType`);

@@ -117,7 +117,7 @@ function patternsByPlace<T extends Placed>(candidates: readonly T[]): Map<string
   const groups = new Map<string, T[]>();
   for (const candidate of candidates.filter((each) => !isIndexed(each))) {
     const place = placeOf(candidate);
-    groups.set(place, [...(groups.get(place) ?? []), candidate]);
+    groups.getOrInsert(place, []).push(candidate);
   }
   return groups;
 }

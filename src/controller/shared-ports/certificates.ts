@@ -111,7 +111,5 @@ function selects(listeners: SecureListener[], name: string): SecureListener['lis
 }
 
 function byName(entries: CrtListEntry[]): Map<string, CrtListEntry[]> {
-  const groups = new Map<string, CrtListEntry[]>();
-  for (const entry of entries) groups.set(entry.host, [...(groups.get(entry.host) ?? []), entry]);
-  return groups;
+  return Map.groupBy(entries, ({ host }) => host);
 }

@@ -43,7 +43,7 @@ export function publishSharedHosts(instance: Instance): void {
   const waiting = new Map<string, string[]>();
   for (const host of namedHosts(instance)) {
     const keeper = keeperOf(instance, host);
-    if (keeper) waiting.set(keeper, [...(waiting.get(keeper) ?? []), host]);
+    if (keeper) waiting.getOrInsert(keeper, []).push(host);
     else shared.publish('routed', host, true);
   }
   for (const [ingress, hosts] of [...waiting].slice(0, MAX_WARNINGS)) warnOfIngress(instance, ingress, hosts);

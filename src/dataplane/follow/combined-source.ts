@@ -1,4 +1,3 @@
-import { firstOf } from '../../util/limited-signal.js';
 import { type OccurrenceIndex, PART_BYTES, unpackedPart, unpackPart } from '../publish/published-occurrence.js';
 import { isDelta, withDelta } from '../stream/delta.js';
 import { PART_PATH } from '../stream/messages.js';
@@ -97,13 +96,11 @@ export class CombinedSource implements OccurrenceSource {
   async #fetch(digest: string, signal: AbortSignal, bases: readonly string[] = []): Promise<Buffer> {
     const { stream, secrets } = this.options;
     if (stream.pool.leaders.length === 0) {
-      const request = firstOf(signal, (this.#withoutLeader ??= new AbortController()).signal);
+      const request = AbortSignal.any([signal, (this.#withoutLeader ??= new AbortController()).signal]);
       try {
-        return await secrets.packedPart(digest, request.signal);
+        return await secrets.packedPart(digest, request);
       } catch (error) {
         if (stream.pool.leaders.length === 0) throw error;
-      } finally {
-        request.lift();
       }
     }
     const query = bases.length === 0 ? '' : `?base=${bases.join('&base=')}`;

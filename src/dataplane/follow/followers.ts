@@ -1,8 +1,7 @@
-import { setMaxListeners } from 'node:events';
 import { Agent } from 'undici';
 import * as z from 'zod';
 import { printableText } from '../../check/messages/checker-messages.js';
-import { firstOf, limitOf, within } from '../../util/limited-signal.js';
+import { orTimeout, within } from '../../util/limited-signal.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { type EndpointSlice, endpointSlices, originOf } from '../../cluster/client/endpoint-slices.js';
 import { inPool } from '../../util/pool.js';
@@ -106,17 +105,15 @@ export class Followers {
   /** Never rejects, and returns early when the signal aborts. The list is empty if there are no followers. */
   async ask(awaited: AwaitedDigests, signal: AbortSignal): Promise<readonly FollowerState[]> {
     const { namespace, service, limitMs = LIMIT_MS } = this.options;
-    const limit = limitOf(signal, limitMs);
+    const limit = orTimeout(signal, limitMs);
     try {
-      const all = await this.#followers(limit.signal);
+      const all = await this.#followers(limit);
       const serving = all.filter(({ isServing }) => isServing);
       if (serving.length > 0) return await statesOf(serving, awaited, limitMs, signal);
       return (await statesOf(all, awaited, limitMs, signal)).filter(({ kind }) => kind !== 'silent');
     } catch (error) {
       const fix = `let the service account list endpointslices in ${namespace}`;
-      return [silent(`the EndpointSlices of Service ${service} cannot be read: ${textOf(error, limit.signal)}`, fix)];
-    } finally {
-      limit.lift();
+      return [silent(`the EndpointSlices of Service ${service} cannot be read: ${textOf(error, limit)}`, fix)];
     }
   }
 
@@ -158,17 +155,12 @@ async function statesOf(
   // A new pool each time leaves no connection open.
   const agent = new Agent({ maxResponseSize: MAX_BODY_BYTES });
   const states: FollowerState[] = [];
-  const shared = firstOf(signal);
-  // Each request adds a listener, and Node warns of a leak above ten.
-  setMaxListeners(0, shared.signal);
   try {
     await inPool([...followers.entries()], CONCURRENT_REQUESTS, async ([at, follower]) => {
-      const limit = limitOf(shared.signal, limitMs);
-      states[at] = await stateOf(agent, follower, awaited, limit.signal).finally(limit.lift);
+      states[at] = await stateOf(agent, follower, awaited, orTimeout(signal, limitMs));
     });
     return states;
   } finally {
-    shared.lift();
     void agent.destroy();
   }
 }

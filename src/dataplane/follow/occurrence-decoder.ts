@@ -1,8 +1,10 @@
 import { hash } from 'node:crypto';
 import type { ListedFile } from '../../render/protocol/outputs.js';
-import { inParallel } from '../publish/in-parallel.js';
+import { inPool } from '../../util/pool.js';
 import { type Publication, publicationOf } from '../publish/publication.js';
 import { type OccurrenceIndex, parseFiles } from '../publish/published-occurrence.js';
+
+const CONCURRENT_LOADS = 8;
 
 interface DecodedFile extends ListedFile {
   readonly blocks: readonly string[];
@@ -102,7 +104,7 @@ async function cached<T>(
   const wanted = new Set(parts);
   for (const digest of cache.keys()) if (!wanted.has(digest)) cache.delete(digest);
   const missing = [...wanted].filter((digest) => !cache.has(digest));
-  await inParallel(missing, async (digest) => void cache.set(digest, await load(digest)));
+  await inPool(missing, CONCURRENT_LOADS, async (digest) => void cache.set(digest, await load(digest)));
   return parts.map((digest) => cache.get(digest) as T);
 }
 

@@ -1,5 +1,5 @@
 import { hasStatus } from '../../cluster/client/api-error.js';
-import { limitOf } from '../../util/limited-signal.js';
+import { orTimeout } from '../../util/limited-signal.js';
 
 export interface StorageProbeOptions {
   /** A request that the API server cannot answer from its cache. */
@@ -37,16 +37,15 @@ export class StorageProbe {
 
   async #ask(): Promise<void> {
     const { read, intervalMs } = this.options;
-    const limit = limitOf(this.#closing.signal, ANSWER_INTERVALS * intervalMs);
+    const limit = orTimeout(this.#closing.signal, ANSWER_INTERVALS * intervalMs);
     this.#isAsking = true;
     try {
-      await read(limit.signal);
+      await read(limit);
       this.#state = 'working';
     } catch (error) {
       // A proxy that has lost its permission would otherwise keep its addresses for ever.
       this.#state = hasStatus(error, 403) ? 'working' : 'away';
     } finally {
-      limit.lift();
       this.#isAsking = false;
       this.#endedAt = performance.now();
     }

@@ -1,5 +1,5 @@
 import { HANDOVER_VARIABLE } from '../../config/shipped-contract.js';
-import { limitOf } from '../../util/limited-signal.js';
+import { orTimeout } from '../../util/limited-signal.js';
 import { askMaster } from '../reload/master-socket.js';
 
 /** For this long at most, an old worker still answers the requests that it cannot pass on. Busy clients have left by then. */
@@ -32,16 +32,14 @@ export async function startHandover(
 }
 
 async function setVariable(socket: string, worker: number, assignment: string, signal: AbortSignal): Promise<boolean> {
-  const limit = limitOf(signal, TIMEOUT_MS);
+  const limit = orTimeout(signal, TIMEOUT_MS);
   // HAProxy 2.6 and 3.0 have `set var` only in experimental mode.
   const command = `experimental-mode on; @!${worker} set var ${assignment}`;
   try {
-    const answer = await askMaster(socket, command, limit.signal);
+    const answer = await askMaster(socket, command, limit);
     // An old worker can exit at any time.
     return /^\s*($|Can't (find|connect to) the target)/.test(answer.toString());
   } catch {
     return false;
-  } finally {
-    limit.lift();
   }
 }

@@ -1,8 +1,10 @@
 import { closeSync, fchmodSync, fstatSync, fsync, openSync, statfsSync, type Stats, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { inSlices, SMALL_FILE_LENGTH } from '../../util/in-slices.js';
-import { inParallel } from './in-parallel.js';
+import { inPool } from '../../util/pool.js';
 
+/** Node runs file operations on four threads. Twice as many requests keep them busy. */
+const CONCURRENT_SYNCS = 8;
 /** Linux's number for the file system of a Pod's memory volume. */
 const TMPFS = 0x01021994;
 
@@ -42,7 +44,7 @@ function partsOf(text: string): readonly string[] {
  * Syncing them together flushes their shared metadata once.
  */
 export async function syncToDisk(paths: readonly [string, ...string[]]): Promise<void> {
-  if (statfsSync(paths[0]).type !== TMPFS) await inParallel(paths, syncOne);
+  if (statfsSync(paths[0]).type !== TMPFS) await inPool(paths, CONCURRENT_SYNCS, syncOne);
 }
 
 async function syncOne(path: string): Promise<void> {

@@ -1,8 +1,7 @@
-import { existsSync, lstatSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { lstat, readdir, rename, rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import type { Logger } from 'pino';
-import { makeFolder } from '../../util/make-folder.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { syncToDisk } from './durable-file.js';
 import type { FileChange } from './file-change.js';
@@ -224,7 +223,7 @@ export class DirectoryPublisher implements Publisher {
 
   /** Creates the directories, removes the leftovers of a killed publisher, and lists the existing releases. */
   async #prepare(): Promise<readonly string[]> {
-    makeFolder(this.#releases);
+    mkdirSync(this.#releases, { recursive: true });
     await this.#refuseForeignCurrent();
     this.#manifest = new ReleaseManifest();
     await this.#spares.clear();

@@ -40,9 +40,7 @@ export class PublishedPart {
   async from(bases: readonly PublishedPart[]): Promise<Buffer> {
     const key = bases.map(({ digest }) => digest).join();
     if (!this.#deltas.has(key) && this.#deltas.size >= MAX_DELTAS) return this.packed();
-    const delta = this.#deltas.get(key) ?? this.#deltaFrom(bases);
-    this.#deltas.set(key, delta);
-    return delta;
+    return this.#deltas.getOrInsertComputed(key, () => this.#deltaFrom(bases));
   }
 
   async #deltaFrom(bases: readonly PublishedPart[]): Promise<Buffer> {

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { orTimeout } from '../../util/limited-signal.js';
 import { printableText, splitMessages } from '../../check/messages/checker-messages.js';
 import { filterMessage } from '../../check/messages/message-filter.js';
 import { systemErrorCode } from '../../util/system-error.js';
@@ -43,21 +44,14 @@ export async function reloadBySocket(
   signal: AbortSignal,
   listeners: ReloadListeners = {},
 ): Promise<string | undefined> {
-  const stop = new AbortController();
-  const abort = (): void => stop.abort();
-  // On Node 20, AbortSignal.any would leak on the long-lived signal.
-  if (signal.aborted) abort();
-  signal.addEventListener('abort', abort, { once: true });
-  const timer = setTimeout(abort, timeoutMs);
-  const attempt = new MasterReload(target, stop.signal, listeners);
+  const stop = orTimeout(signal, timeoutMs);
+  const attempt = new MasterReload(target, stop, listeners);
   try {
     return await attempt.reload();
   } catch (error) {
-    if (!stop.signal.aborted) throw error;
+    if (!stop.aborted) throw error;
     throw signal.aborted ? canceledError() : attempt.timeoutError(timeoutMs);
   } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', abort);
     await finishReload(target);
     if (attempt.version !== undefined) listeners.onRunning?.(attempt.version);
   }

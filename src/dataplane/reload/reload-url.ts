@@ -1,5 +1,5 @@
 import { request } from 'node:http';
-import { limitOf } from '../../util/limited-signal.js';
+import { orTimeout } from '../../util/limited-signal.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { UsageError } from '../../util/usage-error.js';
 import { ANY_PROGRAM, ReloadError, ReloadTimeoutError } from './reload-error.js';
@@ -22,18 +22,16 @@ export function parseReloadUrl(text: string): URL {
  */
 export async function reloadByUrl(url: URL, timeoutMs: number, signal: AbortSignal): Promise<void> {
   const subject = `the reload request to ${url.host}`;
-  const limit = limitOf(signal, timeoutMs);
+  const limit = orTimeout(signal, timeoutMs);
   let status: number;
   try {
-    status = await post(url, limit.signal);
+    status = await post(url, limit);
   } catch (error) {
     if (signal.aborted) throw new ReloadError(`${subject} was canceled`, SEE_LOG, 'unknown', ANY_PROGRAM);
-    if (limit.signal.aborted)
+    if (limit.aborted)
       throw new ReloadTimeoutError(`${subject} got no answer within ${timeoutMs} ms`, SEE_LOG, ANY_PROGRAM);
     const fix = 'start the program, or correct --reload-url';
     throw new ReloadError(`${subject} failed (${systemErrorCode(error)})`, fix, 'unknown', ANY_PROGRAM);
-  } finally {
-    limit.lift();
   }
   if (status >= 200 && status < 300) return;
   const fix = status >= 500 ? SEE_LOG : 'correct --reload-url, or let the program accept reloads there';

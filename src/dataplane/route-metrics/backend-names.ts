@@ -123,8 +123,7 @@ function certificatesIn(text: string): CertificateExpiry[] {
 function pathsIn(text: string): Map<string, IngressPath[]> {
   const paths = new Map<string, IngressPath[]>();
   for (const [, backend, site, type = '', value = ''] of text.matchAll(INGRESS_PATH)) {
-    const own = paths.get(`${backend} ${site}`) ?? [];
-    paths.set(`${backend} ${site}`, own);
+    const own = paths.getOrInsert(`${backend} ${site}`, []);
     own.push({ type, value });
   }
   return paths;

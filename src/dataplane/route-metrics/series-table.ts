@@ -25,7 +25,7 @@ interface Namespace {
  * A limited number of rows, each of which belongs to a route: NAMESPACE/KIND/NAME/SERVICE NAMESPACE/SERVICE.
  * A namespace can hold only as many rows as remain free, so it cannot use up the room of the others.
  *
- * prom-client hashes the labels of each observation, which is too slow for one observation per request.
+ * The Prometheus client hashes the labels of each observation, which is too slow for one observation per request.
  */
 export class SeriesTable {
   /** By route, and by what tells its rows apart. */
@@ -74,16 +74,14 @@ export class SeriesTable {
     const labels = labelsOf(routeParts(route), fits);
     if (!fits) {
       const key = Object.values(labels).join(' ');
-      const row = namespace.sharedRows.get(key) ?? this.#newRow(labels);
-      namespace.sharedRows.set(key, row);
+      const row = namespace.sharedRows.getOrInsertComputed(key, () => this.#newRow(labels));
       namespace.sharingRoutes.add(route);
       return row;
     }
     namespace.ownRows++;
     this.#free--;
     const row = this.#newRow(labels);
-    const rows = this.#rows.get(route) ?? new Map<string, Row>();
-    this.#rows.set(route, rows.set(copyOf(detail), row));
+    this.#rows.getOrInsert(route, new Map()).set(copyOf(detail), row);
     return row;
   }
 
@@ -93,9 +91,11 @@ export class SeriesTable {
 
   #namespaceOf(route: string): Namespace {
     const [name = ''] = routeParts(route);
-    const namespace = this.#namespaces.get(name) ?? { ownRows: 0, sharedRows: new Map(), sharingRoutes: new Set() };
-    this.#namespaces.set(name, namespace);
-    return namespace;
+    return this.#namespaces.getOrInsertComputed(name, () => ({
+      ownRows: 0,
+      sharedRows: new Map(),
+      sharingRoutes: new Set(),
+    }));
   }
 }
 

@@ -54,8 +54,7 @@ export function planCrtList(subject: string, live: CrtList, file: string): CrtLi
   const { start, before, after } = changedLines(live.text, file);
   const first = countEntries(file.slice(0, start));
   const end = first + countEntries(before);
-  for (const entry of live.entries.slice(first, end))
-    unmatched.set(entry.text, [...(unmatched.get(entry.text) ?? []), entry]);
+  for (const entry of live.entries.slice(first, end)) unmatched.getOrInsert(entry.text, []).push(entry);
   const added: CrtListEntry[] = [];
   const changed = parseCrtList(after).entries.map((parsed) => {
     const kept = unmatched.get(parsed.text)?.shift();

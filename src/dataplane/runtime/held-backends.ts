@@ -138,7 +138,7 @@ function losingRequests(desired: readonly Section[], routing: Routing, { running
   const rulesAt = new Map<string, Set<string | undefined>>();
   for (const backend of backends.filter(({ name }) => targets.has(name)))
     for (const address of addressesOf(backend))
-      rulesAt.set(address, (rulesAt.get(address) ?? new Set<string | undefined>()).add(published.get(backend.name)));
+      rulesAt.getOrInsert(address, new Set()).add(published.get(backend.name));
   for (const backend of backends) {
     const others = addressesOf(backend).flatMap((address) => [...(rulesAt.get(address) ?? [])]);
     if (others.some((rules) => isStricter(rules, running.get(backend.name)))) losers.push(backend.name);

@@ -66,8 +66,8 @@ export function loadConfig(text: string): LoadedConfig {
     for (const { words } of linesOf(section)) {
       if (isGlobal) globals.set(words[0], words[1]);
       const found = fileUses(words);
-      for (const { name, kind } of found) uses.set(name, (uses.get(name) ?? new Set<FileUse['kind']>()).add(kind));
-      for (const { name } of found) users.set(name, (users.get(name) ?? new Set<Section>()).add(section));
+      for (const { name, kind } of found) uses.getOrInsert(name, new Set()).add(kind);
+      for (const { name } of found) users.getOrInsert(name, new Set()).add(section);
       const sources = found.filter(({ kind }) => kind === 'cert' || kind === 'crt-list');
       if (words[0] === 'default-server') for (const { name } of sources) defaultCertificates.add(name);
       if (words[0] === 'bind' && sources.length > 0) binds.push({ sources, strictSni: words.includes('strict-sni') });

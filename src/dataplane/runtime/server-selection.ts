@@ -49,8 +49,10 @@ export function retainSelected(
   for (const { verb, subject } of planned) if (verb === 'enable server') earlier.delete(subject);
   const namesByMap = new Map<string, ReadonlySet<string>>();
   const isNamedIn = (map: string, server: string): boolean => {
-    const names = namesByMap.get(map) ?? new Set(parseMap(state.maps.get(map) ?? '').flatMap(namesIn));
-    namesByMap.set(map, names);
+    const names = namesByMap.getOrInsertComputed(
+      map,
+      () => new Set(parseMap(state.maps.get(map) ?? '').flatMap(namesIn)),
+    );
     return names.has(server);
   };
   const isSelected = (subject: string): boolean => {
@@ -92,7 +94,7 @@ function withMovedEntries(
   for (const backend of backends) {
     const serving = new Set(serverNames(state.backends.get(backend, backend)));
     for (const name of new Set([...serving, ...(state.draining.get(backend.name)?.keys() ?? [])]))
-      owners.set(name, [...(owners.get(name) ?? []), serving]);
+      owners.getOrInsert(name, []).push(serving);
   }
   let hasMoved = false;
   const lines = parseMap(live).map(([key, value]) => {

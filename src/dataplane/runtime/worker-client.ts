@@ -1,5 +1,5 @@
 import { filterMessage } from '../../check/messages/message-filter.js';
-import { limitOf } from '../../util/limited-signal.js';
+import { orTimeout } from '../../util/limited-signal.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { type MasterState, parseProcesses } from '../reload/master-socket.js';
 import { type Command, formatCommand, ReloadRequired } from './command.js';
@@ -156,14 +156,12 @@ async function describeWorker(
 }
 
 async function ask(session: MasterSession, command: string, signal: AbortSignal): Promise<string> {
-  const limit = limitOf(signal, TIMEOUT_MS);
+  const limit = orTimeout(signal, TIMEOUT_MS);
   try {
-    return await session.ask(command, limit.signal);
+    return await session.ask(command, limit);
   } catch (error) {
     if (signal.aborted) throw new ReloadRequired('command-failed', 'a runtime update was canceled');
-    const cause = limit.signal.aborted ? `no answer within ${TIMEOUT_MS} ms` : systemErrorCode(error);
+    const cause = limit.aborted ? `no answer within ${TIMEOUT_MS} ms` : systemErrorCode(error);
     throw new ReloadRequired('command-failed', `the master socket ${session.path} is unavailable (${cause})`);
-  } finally {
-    limit.lift();
   }
 }

@@ -1,6 +1,6 @@
 import { followObject } from '../../cluster/watch/follow-object.js';
 import type { Reflector } from '../../cluster/watch/reflector.js';
-import { limitOf, unlessAborted } from '../../util/limited-signal.js';
+import { orTimeout, unlessAborted } from '../../util/limited-signal.js';
 import { messageOf } from '../../util/system-error.js';
 import type { LocalCopy } from '../follow/local-copy.js';
 import type { PublishedSecrets } from '../follow/secret-source.js';
@@ -89,9 +89,8 @@ export class StreamClient {
   async refreshEndpoints(signal: AbortSignal): Promise<void> {
     const server = this.#endpointServer();
     if (server === undefined) return;
-    const limit = limitOf(signal, this.options.query.intervalMs);
-    await unlessAborted(this.#fetchEndpoints(server), limit.signal);
-    limit.lift();
+    const limit = orTimeout(signal, this.options.query.intervalMs);
+    await unlessAborted(this.#fetchEndpoints(server), limit);
   }
 
   async close(): Promise<void> {

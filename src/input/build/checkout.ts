@@ -99,9 +99,7 @@ export class Checkout {
 
   /** The objects of a file. Throws BuildError. */
   objects(file: string): readonly InputObject[] {
-    const objects = this.#objects.get(file) ?? this.parse(this.text(file), file);
-    this.#objects.set(file, objects);
-    return objects;
+    return this.#objects.getOrInsertComputed(file, () => this.parse(this.text(file), file));
   }
 
   /** The objects of a text that is, or was generated from, the file. Throws BuildError. */

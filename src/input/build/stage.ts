@@ -83,9 +83,7 @@ export class Stager {
       throw new BuildError('includes itself, or is nested too deeply');
     this.#open.add(directory);
     try {
-      const stage = this.#stages.get(key) ?? new Copy(this, directory, options).stage();
-      this.#stages.set(key, stage);
-      return stage;
+      return this.#stages.getOrInsertComputed(key, () => new Copy(this, directory, options).stage());
     } finally {
       this.#open.delete(directory);
     }

@@ -55,8 +55,7 @@ export class FreshContributions implements Contributions {
     if (before.length === 0) return this.#insertAll(after);
     const first = new Map<string, Map<string, Contribution | undefined>>();
     const note = ({ cell, key }: Contribution): void => {
-      const keys = first.get(cell) ?? new Map<string, Contribution | undefined>();
-      if (keys.size === 0) first.set(cell, keys);
+      const keys = first.getOrInsert(cell, new Map());
       if (!keys.has(key)) keys.set(key, this.winner(cell, key));
     };
     for (const contribution of before) {

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 import type { RenderConfig } from '../../config/render-config.js';
 import { Backoff } from '../../util/backoff.js';
-import { limitOf, unlessAborted } from '../../util/limited-signal.js';
+import { orTimeout, unlessAborted } from '../../util/limited-signal.js';
 import type { InstanceId } from '../protocol/keys.js';
 import type { RetryReply } from '../protocol/retries.js';
 import type { Answer, ContentVerdicts, Need } from '../protocol/need.js';
@@ -211,9 +211,8 @@ export class RenderHost {
     while (reply.render.kind === 'suspended') {
       onSuspended?.();
       const { needs, review } = reply.render;
-      const limit = limitOf(signal, body.expiresAt - Date.now());
-      const isSupplied = await this.#supply(thread, needs, limit.signal);
-      limit.lift();
+      const limit = orTimeout(signal, body.expiresAt - Date.now());
+      const isSupplied = await this.#supply(thread, needs, limit);
       if (!isSupplied) {
         thread.tell('abandon', { review });
         return reply;

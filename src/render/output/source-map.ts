@@ -30,8 +30,7 @@ function originsOf(context: RenderContext, render: TraceableRender, tree: Output
     if (found.kind === 'template')
       return placesOf(own[found.line]).map((template) => ({ output, line, template, instance: undefined }));
     const { owner, key } = found;
-    const traced = chunks.get(owner + key) ?? traceChunk(context, render, owner, key);
-    chunks.set(owner + key, traced);
+    const traced = chunks.getOrInsertComputed(owner + key, () => traceChunk(context, render, owner, key));
     const instance = parseInstanceKey(owner);
     return placesOf(traced[found.line]).map((template) => ({ output, line, template, instance }));
   });

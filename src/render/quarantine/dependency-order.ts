@@ -51,11 +51,7 @@ function byInput(
 ): Map<string, Dependent[]> {
   const index = new Map<string, Dependent[]>();
   for (const object of objects) {
-    for (const input of new Set(inputsOf(object))) {
-      const listed = index.get(input) ?? [];
-      listed.push(object);
-      index.set(input, listed);
-    }
+    for (const input of new Set(inputsOf(object))) index.getOrInsert(input, []).push(object);
   }
   return index;
 }

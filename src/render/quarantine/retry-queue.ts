@@ -26,8 +26,7 @@ export class RetryQueue {
   }
 
   add(ref: ObjectRef): void {
-    const refs = this.#ready.get(ref.namespace) ?? new Map<string, ObjectRef>();
-    this.#ready.set(ref.namespace, refs.set(refKey(ref), ref));
+    this.#ready.getOrInsert(ref.namespace, new Map()).set(refKey(ref), ref);
   }
 
   /** The next batch of objects that pass the test. The others that it meets are dropped. */

@@ -21,11 +21,8 @@ export function outputsOf({ context }: Renderer, state: RenderState, base: Rende
 /** The last change of each object counts. Throws IngestError. */
 export function applyChanges(renderer: Renderer, session: RenderSession, changes: readonly ObjectChange[]): void {
   const byAlias = new Map<string, Map<string, ObjectEdit>>();
-  for (const change of changes) {
-    const edits = byAlias.get(change.alias) ?? new Map<string, ObjectEdit>();
-    edits.set(`${change.namespace}/${change.name}`, renderer.parseEdit(change));
-    byAlias.set(change.alias, edits);
-  }
+  for (const change of changes)
+    byAlias.getOrInsert(change.alias, new Map()).set(`${change.namespace}/${change.name}`, renderer.parseEdit(change));
   for (const [alias, edits] of byAlias) {
     session.appear(alias);
     session.applyEdits(alias, [...edits.values()]);

@@ -10,8 +10,7 @@ import type { WinnerChanges } from './winner-changes.js';
 export function* withoutRenamedKeys(session: RenderSession, winners: WinnerChanges): Pausable<WinnerChanges> {
   const gainsByOwner = new Map<string, Map<string, number>>();
   const takeGain = (lost: Contribution): boolean => {
-    const gains = gainsByOwner.get(lost.owner) ?? gainsOf(session, lost.owner);
-    gainsByOwner.set(lost.owner, gains);
+    const gains = gainsByOwner.getOrInsertComputed(lost.owner, () => gainsOf(session, lost.owner));
     const left = gains.get(nameOf(lost)) ?? 0;
     gains.set(nameOf(lost), left - 1);
     return left > 0;

@@ -48,7 +48,7 @@ function losses(winners: WinnerChanges, warned: ReadonlySet<string>): readonly s
   for (const { what, before, after } of claimChanges(winners)) {
     if (after !== undefined || warned.has(objectOf(before.owner))) continue;
     const title = titleOf(before);
-    lost.set(title, (lost.get(title) ?? new Set()).add(what));
+    lost.getOrInsert(title, new Set()).add(what);
   }
   return [...lost].map(([title, keys]) => {
     const [first = ''] = [...keys].sort();

@@ -24,7 +24,7 @@ export class TimeSlice implements Pacer {
   /** The first instance of a slice always runs, so each slice makes progress. */
   mayStartInstance(): boolean {
     const instant = now();
-    if (this.#instanceStart !== undefined && cpuBetween(this.#start, instant) >= this.#lengthMs) {
+    if (this.#instanceStart !== undefined && instant.cpuMs - this.#start.cpuMs >= this.#lengthMs) {
       this.spentMs += instant.wallMs - this.#start.wallMs;
       return false;
     }
@@ -45,7 +45,7 @@ export class TimeSlice implements Pacer {
       // Reading the CPU time costs more than most steps.
       if (performance.now() < earliestEnd) continue;
       const instant = now();
-      const leftMs = this.#lengthMs - cpuBetween(start, instant);
+      const leftMs = this.#lengthMs - (instant.cpuMs - start.cpuMs);
       if (leftMs <= 0) break;
       earliestEnd = instant.wallMs + leftMs;
     }
@@ -55,14 +55,10 @@ export class TimeSlice implements Pacer {
 
   /** The CPU time since the last instance started, or else since the slice did. */
   get instanceCpuMs(): number {
-    return cpuBetween(this.#instanceStart ?? this.#start, now());
+    return cpuTimeMs() - (this.#instanceStart ?? this.#start).cpuMs;
   }
 }
 
 function now(): Instant {
   return { wallMs: performance.now(), cpuMs: cpuTimeMs() };
-}
-
-function cpuBetween(from: Instant, to: Instant): number {
-  return Math.min(to.wallMs - from.wallMs, to.cpuMs - from.cpuMs);
 }

@@ -106,9 +106,7 @@ export class CheckPlanner {
   }
 
   #planned(render: CheckedRender): Plan {
-    const planned = this.#plans.get(render) ?? this.#makePlan(render);
-    this.#plans.set(render, planned);
-    return planned;
+    return this.#plans.getOrInsertComputed(render, () => this.#makePlan(render));
   }
 
   #baseOf(render: CheckedRender): Base | undefined {

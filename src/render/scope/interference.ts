@@ -59,7 +59,7 @@ export class CombinedEdits {
     this.hasSharedUnits = edits.some(({ isShared }) => isShared);
     for (const edit of edits) {
       this.#ids.add(edit.id);
-      for (const key of repairsOf(edit)) this.#repairs.set(key, (this.#repairs.get(key) ?? new Set()).add(edit.id));
+      for (const key of repairsOf(edit)) this.#repairs.getOrInsert(key, new Set()).add(edit.id);
     }
   }
 

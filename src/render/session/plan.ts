@@ -117,7 +117,7 @@ export function componentsFor(plan: RenderPlan, alias: string): readonly Compone
 function componentsBySource(components: readonly ComponentSpec[]): Map<string, ComponentSpec[]> {
   const bySource = new Map<string, ComponentSpec[]>();
   for (const component of components) {
-    for (const source of component.sources) bySource.set(source, [...(bySource.get(source) ?? []), component]);
+    for (const source of component.sources) bySource.getOrInsert(source, []).push(component);
   }
   return bySource;
 }

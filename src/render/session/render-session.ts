@@ -296,7 +296,7 @@ export class RenderSession {
 
   /** Marks an optional resource as present, because an object of it exists. */
   appear(alias: string): void {
-    if (this.absent.has(alias)) this.followAbsence(new Set([...this.absent].filter((other) => other !== alias)));
+    if (this.absent.has(alias)) this.followAbsence(this.absent.difference(new Set([alias])));
   }
 
   /** For a cold render: pins the snapshot and queues all of its instances. */

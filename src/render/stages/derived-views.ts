@@ -25,8 +25,7 @@ export class DerivedViews {
   constructor(private readonly host: ViewsHost) {}
 
   note({ alias, namespace, name }: ObjectRef): void {
-    const refs = this.#dirty.get(alias) ?? new Map<string, ObjectRef>();
-    if (refs.size === 0) this.#dirty.set(alias, refs);
+    const refs = this.#dirty.getOrInsert(alias, new Map());
     refs.set(identityKey(alias, namespace, name), { alias, namespace, name });
   }
 

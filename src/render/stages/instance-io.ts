@@ -271,7 +271,6 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     const traffic = this.#traffic?.all;
     if (status === undefined && declared === undefined && traffic === undefined)
       return { text, uniques, publications, events, derived: undefined };
-    // On Node.js 20, an object that is extended by a spread takes several times as much.
     return { text, uniques, publications, events, derived: undefined, status, declared, traffic };
   }
 

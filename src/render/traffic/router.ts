@@ -187,8 +187,7 @@ export class Router {
 
   #run(declared: PathRegex | Condition, test: (regex: BoundedRegex) => boolean): boolean {
     const [source, isWhole] = 'source' in declared ? [declared.source, declared.isWhole] : [declared.value, true];
-    const regex = compiled.get(declared) ?? new BoundedRegex(asBytes(source), isWhole);
-    compiled.set(declared, regex);
+    const regex = compiled.getOrInsertComputed(declared, () => new BoundedRegex(asBytes(source), isWhole));
     const isMatch = test(regex);
     this.spend(regex.steps >> 4);
     return isMatch;

@@ -168,8 +168,7 @@ function groups(
   for (const change of changes) {
     const words = wording(change);
     if (words === undefined) continue;
-    const group = byWording.get(words.join()) ?? { words, members: [] };
-    byWording.set(words.join(), group);
+    const group = byWording.getOrInsertComputed(words.join(), () => ({ words, members: [] }));
     group.members.push(change);
   }
   const sorted = [...byWording].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);

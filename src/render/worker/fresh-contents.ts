@@ -45,11 +45,8 @@ export class FreshContents {
   }
 
   noteCasualty(keys: readonly string[], contents: HttpContents, casualty: Casualty): void {
-    for (const content of keys.map((key) => contents.get(key))) {
-      const casualties = this.#casualties.get(content) ?? [];
-      casualties.push(casualty);
-      this.#casualties.set(content, casualties);
-    }
+    for (const content of keys.map((key) => contents.get(key)))
+      this.#casualties.getOrInsert(content, []).push(casualty);
   }
 
   casualtiesOf(key: string, contents: HttpContents): readonly Casualty[] {

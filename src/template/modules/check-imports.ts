@@ -63,7 +63,6 @@ const indexes = new WeakMap<readonly ModuleSpec[], ReadonlyMap<string, ModuleSpe
 
 /** Indexed, because the search for cycles looks up every module once for each import. */
 function moduleNamed(name: string, modules: readonly ModuleSpec[]): ModuleSpec | undefined {
-  const index = indexes.get(modules) ?? new Map(modules.map((module) => [module.name, module]));
-  indexes.set(modules, index);
+  const index = indexes.getOrInsertComputed(modules, () => new Map(modules.map((module) => [module.name, module])));
   return index.get(name);
 }

@@ -79,8 +79,7 @@ export class ModuleLoader {
   #evaluate(name: string, kind: TemplateKind): Bindings {
     const compiled = this.#compiled.get(name);
     if (compiled === undefined) throw new TemplateFault(`unknown module ${shown(name)}`);
-    const run = this.#programs.get(name) ?? (this.compartment.evaluate(compiled.program) as Program);
-    this.#programs.set(name, run);
+    const run = this.#programs.getOrInsertComputed(name, () => this.compartment.evaluate(compiled.program) as Program);
     return run({
       ...this.compartment.globals,
       __modules: this.importsOf(compiled, kind),

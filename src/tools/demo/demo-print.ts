@@ -1,4 +1,4 @@
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { ReviewRecord } from '../../admission/review-record.js';
 import type { DemoAnswer, DemoChange } from './demo-client.js';
 
@@ -11,9 +11,9 @@ export function printDemoReview(
   answer: DemoAnswer,
   record: ReviewRecord | undefined,
 ): void {
-  const verdict = answer.allowed ? pc.green('allowed') : pc.red('denied');
+  const verdict = answer.allowed ? styleText('green', 'allowed') : styleText('red', 'denied');
   const kind = `${change.operation} ${change.kind} ${change.namespace}/${change.name}`;
-  process.stdout.write(`${pc.bold(`${number}. ${kind}`)}: ${change.says}\n   ${verdict}${workOf(record)}\n`);
+  process.stdout.write(`${styleText('bold', `${number}. ${kind}`)}: ${change.says}\n   ${verdict}${workOf(record)}\n`);
   if (record !== undefined) {
     const { queue, overlay, render, check } = record.phasesMs;
     process.stdout.write(

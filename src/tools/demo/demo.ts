@@ -137,7 +137,7 @@ async function runReviews(
   records: ReadonlyMap<string, ReviewRecord>,
   manifests: string,
 ): Promise<void> {
-  const agent = new Agent({ connect: { ca: readFileSync(service.ca ?? '', 'utf8') } });
+  const agent = new Agent({ allowH2: false, connect: { ca: readFileSync(service.ca ?? '', 'utf8') } });
   let shown = 0;
   const show = (change: DemoChange, answer: DemoAnswer): void => {
     shown++;

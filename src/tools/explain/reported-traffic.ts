@@ -111,9 +111,7 @@ export class ViewTraffic {
   }
 
   #currentOf(ref: ObjectRef): Promise<Current> {
-    const current = this.#current.get(refKey(ref)) ?? this.#read(ref);
-    this.#current.set(refKey(ref), current);
-    return current;
+    return this.#current.getOrInsertComputed(refKey(ref), () => this.#read(ref));
   }
 
   async #read(ref: ObjectRef): Promise<Current> {

@@ -23,15 +23,11 @@ export class SnapshotReader implements ObjectReader {
   list(target: ListTarget): Promise<Listed> {
     const { alias, kind, store, labelSelector, fieldSelector } = target;
     const key = JSON.stringify([resourcePath(target), alias, kind, store, labelSelector, fieldSelector]);
-    const listed = this.#lists.get(key) ?? this.#listAtFirstVersion(target);
-    this.#lists.set(key, listed);
-    return listed;
+    return this.#lists.getOrInsertComputed(key, () => this.#listAtFirstVersion(target));
   }
 
   get(path: string): Promise<unknown> {
-    const object = this.#objects.get(path) ?? this.client.json({ path });
-    this.#objects.set(path, object);
-    return object;
+    return this.#objects.getOrInsertComputed(path, () => this.client.json({ path }));
   }
 
   #listAtFirstVersion(target: ListTarget): Promise<Listed> {

@@ -58,8 +58,7 @@ export function impactRows({ impacts }: ImpactReport, options: RowOptions = {}):
   const gone = new Set(deleted.map(refKey));
   const kept = new Set(impacts.toSorted((a, b) => priorityOf(a) - priorityOf(b)).slice(0, max));
   const byRoute = new Map<string, Set<string>>();
-  for (const { route, entryPoint } of impacts)
-    byRoute.set(route, (byRoute.get(route) ?? new Set<string>()).add(entryPoint));
+  for (const { route, entryPoint } of impacts) byRoute.getOrInsert(route, new Set()).add(entryPoint);
   return impacts
     .filter((impact) => kept.has(impact))
     .map(({ sign, route, entryPoint, summary, object }) => ({

@@ -1,4 +1,4 @@
-import { dump } from 'js-yaml';
+import { writeYaml } from '../../util/yaml.js';
 import { inNamespace } from '../../config/resources/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { titleOf } from '../../input/summary.js';
@@ -36,7 +36,7 @@ export interface EditorObjects {
 }
 
 export function toYaml(documents: readonly object[]): string {
-  return documents.map((value) => dump(value, { lineWidth: -1, noRefs: true, skipInvalid: true })).join('---\n');
+  return documents.map((value) => writeYaml(value, { skipInvalid: true })).join('---\n');
 }
 
 /** Schema violations get the severity `invalid`. Without it, the schema is not checked. */

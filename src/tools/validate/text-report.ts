@@ -1,13 +1,13 @@
-import colors from 'picocolors';
+import { styleText } from 'node:util';
 import type { Failure, TestResult } from './result.js';
 import type { Report } from './run-suite.js';
 
 export function formatFile(file: string, results: readonly TestResult[]): string {
   const failed = results.filter(({ status }) => status !== 'passed');
-  const status = failed.length === 0 ? colors.green('PASS') : colors.red('FAIL');
+  const status = failed.length === 0 ? styleText('green', 'PASS') : styleText('red', 'FAIL');
   const details = failed.map((test) => {
     const lines = formatFailures(test).split('\n');
-    return `\n  ${colors.bold(printable(test.name))}\n${lines.map((line) => `    ${colored(line)}\n`).join('')}\n`;
+    return `\n  ${styleText('bold', printable(test.name))}\n${lines.map((line) => `    ${colored(line)}\n`).join('')}\n`;
   });
   return `${status} ${printable(file)} (${results.length - failed.length}/${results.length})\n${details.join('')}`;
 }
@@ -49,6 +49,6 @@ export function printable(text: string): string {
 }
 
 function colored(line: string): string {
-  if (line.startsWith('-')) return colors.red(line);
-  return line.startsWith('+') ? colors.green(line) : line;
+  if (line.startsWith('-')) return styleText('red', line);
+  return line.startsWith('+') ? styleText('green', line) : line;
 }

@@ -68,8 +68,7 @@ export function serversByZone(slices: readonly EndpointSlice[], port: PortChoice
     if (conditions?.ready === false) return;
     const names = listOf(hints?.forZones).map((zone) => zone?.name);
     areAllHinted &&= names.length > 0;
-    for (const zone of names.filter(isZone))
-      zones.set(zone, (zones.get(zone) ?? new Set()).add(serverAt(address).name));
+    for (const zone of names.filter(isZone)) zones.getOrInsert(zone, new Set()).add(serverAt(address).name);
   });
   return areAllHinted ? zones : new Map<string, Set<string>>();
 }

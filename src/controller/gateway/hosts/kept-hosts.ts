@@ -46,7 +46,7 @@ export function keepOwnedHosts(instance: Instance, ports: Map<number, PortHolder
       room -= host.length + id.length + socket.length + 30;
       if (room < 0) break;
       ofPort.set(host, holder);
-      byListener.set(id, [...(byListener.get(id) ?? []), host]);
+      byListener.getOrInsert(id, []).push(host);
     }
   }
   for (const [id, hosts] of byListener) instance.shared.publish('kept-hosts', id, hosts);
@@ -66,7 +66,7 @@ function contestedHosts(instance: Instance, port: number, holders: PortHolders):
   const all = instance.shared.selectValues('host-claims', `hosts on ${objectKey(instance)}:${port}`);
   for (const routed of sortBy(all, ({ rank }) => rank)) {
     if (holders.has(routed.host) || !isTenantWildcard(instance, holderOf(holders, routed.host))) continue;
-    hosts.set(routed.host, [...(hosts.get(routed.host) ?? []), routed]);
+    hosts.getOrInsert(routed.host, []).push(routed);
   }
   return hosts;
 }

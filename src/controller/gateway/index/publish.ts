@@ -46,11 +46,8 @@ function idsByKey(instance: ListenerOwner, listeners: StoredListener[]): Map<str
   for (const listener of listeners) {
     const namespaces = possibleNamespaces(instance, listener.namespaces);
     const isTooCostly = namespaces.length > 1 && index.size >= MANY_KEYS;
-    for (const key of keysOfListener(listener, isTooCostly ? [ANY] : namespaces)) {
-      const ids = index.get(key) ?? [];
-      ids.push(listener.id);
-      index.set(key, ids);
-    }
+    for (const key of keysOfListener(listener, isTooCostly ? [ANY] : namespaces))
+      index.getOrInsert(key, []).push(listener.id);
   }
   return index;
 }

@@ -67,8 +67,7 @@ function isHolding({ listener, outcome }: Holder): boolean {
 
 function hold(ports: Ports, holder: Holder): void {
   const { port, hostname = '*' } = holder.listener;
-  const holders = ports.get(port) ?? new Map<string, Holder>();
-  ports.set(port, holders);
+  const holders = ports.getOrInsert(port, new Map());
   if (!holders.has(hostname)) holders.set(hostname, holder);
 }
 

@@ -78,9 +78,7 @@ function namesWithoutEcdsa(lines: Line[]): Map<string, Line[]> {
   for (const line of lines) {
     if (seen.has(line.host)) continue;
     seen.add(line.host);
-    const siblings = names.get(wildcardOf(line.host)) ?? [];
-    names.set(wildcardOf(line.host), siblings);
-    siblings.push(line);
+    names.getOrInsert(wildcardOf(line.host), []).push(line);
   }
   return names;
 }

@@ -213,9 +213,9 @@ function hostGroups(
       [...relocations(server), ...relocations(configuration)].map((step) => [step.target, router(host, index, step)]),
     );
     const key = id + toJson([paths, choices]);
-    const group = groups.get(key) ?? { server, configuration, paths, routes: choices, hosts: [] };
-    group.hosts.push(host);
-    groups.set(key, group);
+    groups
+      .getOrInsertComputed(key, () => ({ server, configuration, paths, routes: choices, hosts: [] }))
+      .hosts.push(host);
   }
   return [...groups.values()];
 }

@@ -134,8 +134,9 @@ export function canaryEntries(instance: IngressInstance): MapEntry[] {
   for (const { index, key } of plan.routes) {
     const main = mainOf(instance, key);
     if (main === undefined) continue;
-    const backends = mains.get(main) ?? backendsByRoute(winnerOf(instance.shared, 'routing', 'plan', ownerOf(main)));
-    mains.set(main, backends);
+    const backends = mains.getOrInsertComputed(main, () =>
+      backendsByRoute(winnerOf(instance.shared, 'routing', 'plan', ownerOf(main))),
+    );
     const own = plan.backends[index];
     const stable = backends.get(key);
     if (!own || !stable || isSameServicePort(own, stable)) continue;

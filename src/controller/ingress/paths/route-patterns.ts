@@ -145,13 +145,7 @@ export function routesTo(instance: Pick<Instance, 'shared'>, plan: IngressPlan, 
 
 /** The routes of one host without its name, if all hosts have the same. Then Ingresses can share a profile. */
 export function withoutHosts(routes: RoutePattern[]): (PathPattern & Pick<RoutePattern, 'regex'>)[] {
-  const byHost = new Map<string, RoutePattern[]>();
-  for (const route of routes) {
-    const own = byHost.get(route.host) ?? [];
-    byHost.set(route.host, own);
-    own.push(route);
-  }
-  const [first = [], ...others] = byHost.values();
+  const [first = [], ...others] = Map.groupBy(routes, ({ host }) => host).values();
   const isSame = (own: RoutePattern[]): boolean =>
     own.length === first.length &&
     own.every(({ pattern, regex }, at) => pattern === first[at]?.pattern && regex === first[at].regex);

@@ -51,7 +51,7 @@ export function publishTls(
   for (const entry of entries) {
     if (entry.isDefault) continue;
     if (entry.file.startsWith(CERTS)) shared.publish('secret', entry.secret, certificateFile(entry.secret));
-    for (const host of entry.hosts) byHost.set(host, [...(byHost.get(host) ?? []), entry]);
+    for (const host of entry.hosts) byHost.getOrInsert(host, []).push(entry);
   }
   // An empty entry only turns on TLS. It does not keep a host from a certificate that covers it.
   const listed = new Set(

@@ -46,8 +46,11 @@ export function automatonOf(syntax: Syntax, alphabet: ByteSet, spend: Spend): St
   const found = new Map<string, { state: State; from: Node[]; before: Neighbor }>();
   const stateOf = (from: Node[], before: Neighbor): State => {
     const key = `${before} ${[...new Set(from.map(({ id }) => id))].sort().join()}`;
-    const entry = found.get(key) ?? { state: { id: found.size, accepts: false, edges: new Map() }, from, before };
-    found.set(key, entry);
+    const entry = found.getOrInsertComputed(key, () => ({
+      state: { id: found.size, accepts: false, edges: new Map() },
+      from,
+      before,
+    }));
     return entry.state;
   };
   stateOf([start], 'edge');
@@ -142,8 +145,7 @@ function minimized(states: State[], spend: Spend): State[] {
       for (const [target, bytes] of state.edges) addEdge(edges, blockOf(target), bytes);
       const moves = [...edges].map(([block, bytes]) => `${block}:${bytes.toString(32)}`).sort();
       const key = [blockOf(state), state.accepts, ...moves].join();
-      const group = groups.get(key) ?? { block: blockOf(state), members: [] };
-      groups.set(key, group);
+      const group = groups.getOrInsertComputed(key, () => ({ block: blockOf(state), members: [] }));
       group.members.push(state);
     }
     pending = new Set();

@@ -110,11 +110,7 @@ function compile(
     fail(field, 'matches no path', { value: source, expected, fix: 'start it with / or .*' });
   }
   const atoms = new Map<ByteSet, Sequence>();
-  const oneOf = (bytes: ByteSet): Sequence => {
-    const known = atoms.get(bytes) ?? atom(subject.oneOf(bytes));
-    atoms.set(bytes, known);
-    return known;
-  };
+  const oneOf = (bytes: ByteSet): Sequence => atoms.getOrInsertComputed(bytes, () => atom(subject.oneOf(bytes)));
   const terminator = atom(subject.terminator);
   const rest = tail ? search(patternOf(statesOf(tail), oneOf, terminator, spend), oneOf(subject.alphabet)) : terminator;
   const terms = patternOf(states, oneOf, rest, spend);

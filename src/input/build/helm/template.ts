@@ -42,9 +42,7 @@ export function digestOf(content: string | Buffer): string {
 /** Runs `helm template`, unless it has run with the same chart and input. */
 export function template(files: ReadonlyMap<string, Buffer>, input: TemplateInput): Output {
   const key = digestOf(JSON.stringify([input, [...files].map(([path, content]) => [path, digestOf(content)])]));
-  const output = outputs.get(key) ?? templateCopy(files, input);
-  outputs.set(key, output);
-  return output;
+  return outputs.getOrInsertComputed(key, () => templateCopy(files, input));
 }
 
 function templateCopy(files: ReadonlyMap<string, Buffer>, input: TemplateInput): Output {

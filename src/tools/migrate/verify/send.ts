@@ -20,8 +20,10 @@ export async function send(address: URL, request: Request, timeout: number): Pro
   const { method, host, path, origin } = request;
   const fields = new Map<string, string>();
   // Certificates are compared, not required to be valid, and no request has a credential.
-  const connector = buildConnector({ rejectUnauthorized: false, timeout });
+  const connector = buildConnector({ rejectUnauthorized: false, allowH2: false, timeout });
   const client = new Client(address, {
+    // Both proxies must get the same protocol, and the names of the headers are compared as they were sent.
+    allowH2: false,
     maxHeaderSize: 128 * 1024,
     connect: (options, callback) =>
       connector(options, (...result) => {
