@@ -4,7 +4,7 @@ import type { ReviewScope } from '../cluster/webhook/webhook-registration.js';
 import { appliedResources } from '../config/resources/controller-resources.js';
 import { isSameKind } from '../config/resources/ownership.js';
 import type { RenderConfig, TemplateSource } from '../config/render-config.js';
-import { singleWebhookMatch, webhookMatches } from '../install/webhook-rules.js';
+import { webhookMatches } from '../install/webhook-rules.js';
 import { parsePath } from '../store/json-path.js';
 import { storesRead } from '../template/store-reads.js';
 
@@ -16,7 +16,6 @@ export function reviewScope(config: RenderConfig): ReviewScope {
     families: familiesOf(config),
     applied: appliedResources(config),
     matches: (namespace, owners) => webhookMatches(resources, namespace, owners),
-    singleMatch: (owners) => singleWebhookMatch(resources, owners),
   };
 }
 

@@ -91,17 +91,6 @@ export function webhookMatches(
   ]);
 }
 
-/** For a registration with one webhook for all resources. Its matchConditions belong to whoever installed it. */
-export function singleWebhookMatch(
-  all: readonly WatchedResource[],
-  { absent }: ClusterOwners = UNKNOWN_OWNERS,
-): ReadonlyMap<string, WebhookMatch> {
-  // One webhook cannot fail open for other projects' kinds, and an outage must not block those.
-  const reviewed = withoutAbsent(all, absent).filter((watched) => !isOtherProjects(watched));
-  const rules = reviewed.map((resource) => ruleOf(resource, ALL_OPERATIONS));
-  return new Map([[WEBHOOK_NAME, { rules }]]);
-}
-
 /** The webhook of an install in `namespace` that sent a request. An AdmissionReview does not say. */
 export function webhookOf(
   request: MatchedRequest,

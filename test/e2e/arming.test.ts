@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -306,25 +306,4 @@ describe('arming the webhook on a real kube-apiserver', () => {
       first.helmUpgrade(requireTool('helm'), mode, '--set', `admission.dependencyFailurePolicy=${policy}`),
     ),
   );
-
-  it.each(MODES)('stays armed when upgrading a previous release that was applied with %s', async (mode) => {
-    await unregister();
-    apply(first.onLoopback(readFileSync(new URL('data/single-webhook.yaml', import.meta.url), 'utf8')), mode);
-    const before = (await webhooks())[0];
-    // With this registration, the server writes the same fields as the previous release did.
-    await first.start();
-    await denies('haproxy');
-    await first.stop();
-    expect((await webhooks())[0]).toMatchObject({ ...before });
-
-    apply(registration, '--server-side');
-    expect((await webhooks())[0]?.rules).toEqual(before?.rules);
-    await first.start();
-    await routes(newService('new'), 'dependencies');
-    await denies('haproxy');
-    await first.stop();
-    const upgraded = await webhooks();
-    for (const later of MODES) apply(registration, later);
-    expect(await webhooks()).toEqual(upgraded);
-  });
 });

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { REVIEW_WEBHOOKS } from '../../src/cluster/webhook/webhook-configuration.js';
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
@@ -66,7 +67,6 @@ describe('replicas on a real kube-apiserver', () => {
   /** As `rendergate manifests` does, but by URL: this API server is in no cluster's network. No caBundle, no rules. */
   const register = (port: number): void => {
     const webhook = {
-      name: 'validate.rendergate.dev',
       admissionReviewVersions: ['v1'],
       sideEffects: 'None',
       failurePolicy: 'Fail',
@@ -78,7 +78,7 @@ describe('replicas on a real kube-apiserver', () => {
       apiVersion: 'admissionregistration.k8s.io/v1',
       kind: 'ValidatingWebhookConfiguration',
       metadata: { name: 'rendergate' },
-      webhooks: [webhook],
+      webhooks: REVIEW_WEBHOOKS.map((name) => ({ name, ...webhook })),
     };
     writeFileSync(file, JSON.stringify(configuration));
     plane.mustKubectl(['apply', '--server-side', '-f', file]);

@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { REVIEW_WEBHOOKS } from '../../src/cluster/webhook/webhook-configuration.js';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
@@ -141,15 +142,13 @@ function registration(port: number): object {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
     metadata: { name: 'rendergate' },
-    webhooks: [
-      {
-        name: 'validate.rendergate.dev',
-        admissionReviewVersions: ['v1'],
-        sideEffects: 'None',
-        failurePolicy: 'Fail',
-        timeoutSeconds: 10,
-        clientConfig: { url: `https://127.0.0.1:${port}/validate` },
-      },
-    ],
+    webhooks: REVIEW_WEBHOOKS.map((name) => ({
+      name,
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      failurePolicy: 'Fail',
+      timeoutSeconds: 10,
+      clientConfig: { url: `https://127.0.0.1:${port}/validate` },
+    })),
   };
 }

@@ -53,7 +53,7 @@ describe('WebhookRegistration', () => {
     await poll(() => bundle() === next);
   });
 
-  it('owns its two fields and no other', async () => {
+  it('owns its three fields and no other', async () => {
     apply(configurationOf({ url: 'https://127.0.0.1:1/validate' }));
     newRegistration().trust(await CA());
     await poll(() => configuration().metadata.managedFields.some(({ manager }) => manager === 'rendergate'));
@@ -70,6 +70,7 @@ describe('WebhookRegistration', () => {
         'f:name': {},
         'f:clientConfig': { 'f:caBundle': {} },
         'f:rules': {},
+        'f:matchConditions': expect.any(Object),
       },
     });
     expect(webhooks[0]).toMatchObject({ timeoutSeconds: 3, rules: RULES });
@@ -91,6 +92,20 @@ describe('WebhookRegistration', () => {
       expect.objectContaining({
         problem: expect.stringMatching(/conflict with "meddler".*clientConfig\.caBundle/),
         effect: 'its caBundle and rules are restored',
+      }),
+    ]);
+  });
+
+  it('says once which webhooks are missing, and keeps the others trusted', async () => {
+    const registration = newRegistration();
+    apply(configurationOf({ url: 'https://127.0.0.1:1/validate' }));
+    for (const ca of [await CA(), await CA()]) {
+      registration.trust(ca);
+      await poll(() => bundle() === ca);
+    }
+    expect(said('the webhook configuration is incomplete')).toEqual([
+      expect.objectContaining({
+        problem: expect.stringContaining('has no webhook dependencies.rendergate.dev or best-effort.rendergate.dev'),
       }),
     ]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { reviewScope } from '../../src/app/review-scope.js';
 import type { Webhook } from '../../src/cluster/webhook/webhook-configuration.js';
-import { singleWebhookMatch, webhookMatches } from '../../src/install/webhook-rules.js';
+import { webhookMatches } from '../../src/install/webhook-rules.js';
 import { webhook } from '../../src/install/webhook.js';
 import { options, shipped, watching } from './installed.js';
 
@@ -70,15 +70,11 @@ describe('the rules that the leader writes', () => {
     ]);
   });
 
-  it('leave the scope of an unknown kind open, and the conditions of a single webhook alone', () => {
+  it('leave the scope of an unknown kind open', () => {
     const { watchedResources } = watching({ apiVersion: 'example.com/v1beta1' });
-    const operations = ['CREATE', 'UPDATE', 'DELETE'];
-    expect([...singleWebhookMatch(watchedResources).values()]).toEqual([
-      {
-        rules: [
-          { apiGroups: ['example.com'], apiVersions: ['v1beta1'], operations, resources: ['things'], scope: '*' },
-        ],
-      },
+    const operations = ['CREATE', 'UPDATE'];
+    expect(webhookMatches(watchedResources, 'rendergate').get('validate.rendergate.dev')?.rules).toEqual([
+      { apiGroups: ['example.com'], apiVersions: ['v1beta1'], operations, resources: ['things'], scope: '*' },
     ]);
   });
 });

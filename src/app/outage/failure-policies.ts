@@ -7,7 +7,6 @@ import {
   CONFIGURATION,
   DEPENDENCY_WEBHOOK_NAME,
   isArmed,
-  WEBHOOK_NAME,
   type WebhookConfiguration,
 } from '../../cluster/webhook/webhook-configuration.js';
 
@@ -20,7 +19,6 @@ export interface FailurePolicies {
 }
 
 const IGNORED_BY_DEFAULT = [CONFIG_WEBHOOK_NAME, DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
-const SPLIT = [DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
 
 /**
  * Follows the failure policies of a ValidatingWebhookConfiguration. Until it is read, every webhook counts as `Fail`. Without
@@ -57,10 +55,6 @@ export function watchFailurePolicies(
   };
 }
 
-/** A registration of the first release sends every watched resource to one webhook. */
 export function isIgnored(registered: WebhookConfiguration | undefined, webhook: string): boolean {
-  const policyOf = (name: string): string | undefined =>
-    registered?.webhooks?.find((entry) => entry.name === name)?.failurePolicy;
-  const isSplit = SPLIT.every((name) => policyOf(name) !== undefined);
-  return policyOf(isSplit || webhook === CONFIG_WEBHOOK_NAME ? webhook : WEBHOOK_NAME) === 'Ignore';
+  return registered?.webhooks?.find(({ name }) => name === webhook)?.failurePolicy === 'Ignore';
 }

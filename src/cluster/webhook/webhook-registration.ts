@@ -29,8 +29,6 @@ export interface ReviewScope extends OwnerScope {
   readonly resources: readonly WatchedResource[];
   /** The rules and matchConditions of each webhook, by its name. */
   readonly matches: (namespace: string, owners: ClusterOwners) => ReadonlyMap<string, WebhookMatch>;
-  /** The same for a registration that has one webhook for all resources. */
-  readonly singleMatch: (owners: ClusterOwners) => ReadonlyMap<string, WebhookMatch>;
 }
 
 export interface WebhookRegistrationOptions {
@@ -121,6 +119,7 @@ export class WebhookRegistration {
     }
     this.#logged.clear('missing');
     const installed = (found.webhooks ?? []).filter(({ name }) => OWN_WEBHOOKS.includes(name));
+    this.#reportIncomplete(installed);
     const needsArming = !isArmed(installed) && this.#scope?.resources.length !== 0;
     const mustWait = needsArming && !(await this.#canAnswer(installed, term));
     const matches = await this.#matches(installed, mustWait ? undefined : this.#scope, owners, term);
@@ -153,13 +152,9 @@ export class WebhookRegistration {
     owners: OwnerWatches,
     term: AbortSignal,
   ): Promise<ReadonlyMap<string, WebhookMatch>> {
-    const isSplit = REVIEW_WEBHOOKS.every((name) => hasWebhook(installed, name));
-    if (scope === undefined) {
-      const kept = installed.filter(({ name }) => REVIEW_WEBHOOKS.includes(name));
-      return new Map(kept.map((webhook) => [webhook.name, isSplit ? webhook : { rules: webhook.rules }]));
-    }
-    const current = await owners.read(scope, term);
-    return isSplit ? scope.matches(this.options.namespace, current) : scope.singleMatch(current);
+    if (scope !== undefined) return scope.matches(this.options.namespace, await owners.read(scope, term));
+    const kept = installed.filter(({ name }) => REVIEW_WEBHOOKS.includes(name));
+    return new Map(kept.map((webhook) => [webhook.name, webhook]));
   }
 
   #ownedFields(installed: Webhook, { rules, matchConditions }: WebhookMatch = {}): Webhook {
@@ -183,6 +178,15 @@ export class WebhookRegistration {
     if (!this.#logged.isNew('missing', problem)) return;
     const effect = 'the API server sends nothing for review';
     this.options.log.warn({ problem, effect, fix: INSTALL }, 'the webhook is not registered');
+  }
+
+  #reportIncomplete(installed: readonly Webhook[]): void {
+    const missing = REVIEW_WEBHOOKS.filter((name) => !hasWebhook(installed, name));
+    if (missing.length === 0) return void this.#logged.clear('incomplete');
+    const problem = `the ${CONFIGURATION.kind} ${this.#name} has no webhook ${missing.join(' or ')}`;
+    if (!this.#logged.isNew('incomplete', problem)) return;
+    const effect = 'the API server does not send all changes for review';
+    this.options.log.warn({ problem, effect, fix: INSTALL }, 'the webhook configuration is incomplete');
   }
 
   /** Returns whether the apply had to take fields over from another manager. */

@@ -19,7 +19,7 @@ export const RULES = [
   {
     apiGroups: [''],
     apiVersions: ['v1'],
-    operations: ['CREATE', 'UPDATE', 'DELETE'],
+    operations: ['CREATE', 'UPDATE'],
     resources: ['configmaps'],
     scope: 'Namespaced',
   },
