@@ -89,7 +89,7 @@ spec:
               x-kubernetes-preserve-unknown-fields: true
               properties:
                 extends:
-                  description: Inherit the shipped configuration. The other fields override it. shipped-current and shipped-0.1 choose the release whose internal parts are replaced or used. shipped-0.2 is an alias of shipped-current.
+                  description: Inherit the shipped configuration. The other fields override it. Only shipped-current, or its alias shipped-0.2, can override internal parts. shipped-0.1 is refused.
                   enum:
                     - shipped
                     - shipped-current

@@ -25,7 +25,7 @@ export async function printVersions(options: VersionOptions): Promise<void> {
 }
 
 /** Throws if no route report tells it. */
-export async function leaderVersion(options: Omit<VersionOptions, 'output'>): Promise<string> {
+async function leaderVersion(options: Omit<VersionOptions, 'output'>): Promise<string> {
   const client = await apiClient(options);
   try {
     const view = await readReports(client, options.installNamespace, options.namespace ?? client.namespace);

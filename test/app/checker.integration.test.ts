@@ -34,9 +34,3 @@ it.each([
     expect.objectContaining({ msg: 'the RenderConfig is invalid', effect }),
   );
 });
-
-it('the checker extends the same release as the server', async () => {
-  const spec = { extends: 'shipped', components: { hosts: { template: "<% import 'ingress/plan' %>" } } };
-  const log = await logOfStart(JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
-  expect(JSON.stringify(log)).not.toMatch(/frozen|invalid/);
-});

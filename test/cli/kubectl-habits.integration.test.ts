@@ -49,7 +49,7 @@ it('groups the commands by who uses them', async () => {
   );
 });
 
-it('does not suggest the frozen configuration for a newer release', async () => {
+it('suggests the current templates for the name of another release', async () => {
   const file = join(makeScratch().path, 'rendergate.yaml');
   writeFileSync(file, 'apiVersion: rendergate.dev/v1alpha1\nkind: RenderConfig\nspec: { extends: shipped-0.3 }\n');
   const { stderr } = await rendergate(['config', '--config', file]);

@@ -123,7 +123,7 @@ describe('spec.extends', () => {
 
   it('reports an unknown base, and nothing that follows from it', () => {
     expect(() => load(HEAD.replace('shipped-0.2', '../base'))).toThrow(
-      /^.*:4:12: spec.extends: .* expected one of shipped, shipped-current, shipped-0.1, shipped-0.2$/,
+      /^.*:4:12: spec.extends: .* expected one of shipped, shipped-current$/,
     );
   });
 
@@ -141,7 +141,7 @@ describe('spec.extends', () => {
 });
 
 describe('the encoding of a document', () => {
-  const text = `# Comment\n${document('snippets:', '  a:', '    template: |', '      é', '      b')}`;
+  const text = `# Comment\n${document('snippets:', '  extra-global:', '    template: |', '      é', '      b')}`;
 
   it.each([
     ['CR', text.replaceAll('\n', '\r')],
@@ -149,7 +149,10 @@ describe('the encoding of a document', () => {
     ['UTF-16BE', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ])('may be %s', (_name, content) => {
     const config = load(content);
-    expect(config.snippets[0]?.template).toMatchObject({ text: 'é\nb\n', firstLine: 9 });
+    expect(config.snippets.find(({ name }) => name === 'extra-global')?.template).toMatchObject({
+      text: 'é\nb\n',
+      firstLine: 9,
+    });
     expect(configFiles(file, config)).toEqual([{ path: 'rendergate.yaml', text }]);
     expect(parse(inlineDocument(loadRenderConfig(file))).spec).toEqual(parse(text).spec);
   });

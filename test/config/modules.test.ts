@@ -49,7 +49,10 @@ describe('a module file', () => {
 });
 
 describe('with extends', () => {
-  const extending = (modules: object): Record<string, unknown> => ({ ...HEAD, spec: { extends: 'shipped', modules } });
+  const extending = (modules: object): Record<string, unknown> => {
+    const snippets = 'mine' in modules ? { 'extra-global': { template: "<% import 'mine' %>" } } : {};
+    return { ...HEAD, spec: { extends: 'shipped-current', modules, snippets } };
+  };
   const [first] = load(extending({})).modules ?? [];
   if (first === undefined) throw new Error('the shipped configuration has no module');
   const { name, source } = first;

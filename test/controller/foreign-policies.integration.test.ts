@@ -26,7 +26,6 @@ import { startOrigin } from './origin.js';
 import { send } from './site.js';
 import { tcpListener, tcpRoute } from './streams/objects.js';
 
-const RELEASES = ['shipped', 'shipped-0.1'];
 const MIDDLEWARES = 'traefik.ingress.kubernetes.io/router.middlewares';
 const ON_ROUTE = { targetRefs: [target('HTTPRoute', 'admin')] };
 const ON_SERVICE = { targetRefs: [target('Service', 'web')] };
@@ -66,10 +65,10 @@ it('watches each kind of the table, and lets no outage block it', () => {
   }
 });
 
-describe.each(RELEASES)('with %s', (release) => {
+describe('the shipped templates', () => {
   let cluster: GatewayCluster;
   beforeAll(async () => {
-    cluster = await openCluster([...base, admin(), site()], {}, undefined, undefined, { extends: release });
+    cluster = await openCluster([...base, admin(), site()]);
   });
   const istio = (spec: object, metadata = {}) => policy('AuthorizationPolicy', spec, metadata);
   const onGateway = { targetRef: target('Gateway', 'edge') };
@@ -164,7 +163,7 @@ describe.each(RELEASES)('with %s', (release) => {
     await whileStored(cluster, [login({ targetRef: target('HTTPRoute', 'new') })], async () => {
       const { allowed, message } = await cluster.review(route(acknowledging('AuthPolicy/staff')));
       expect([allowed, message]).toEqual([false, expect.stringContaining(`${ACKNOWLEDGED}: SecurityPolicy/staff`)]);
-      if (release === 'shipped') expect(message).toContain('restrict access with rendergate.dev/auth-secret');
+      expect(message).toContain('restrict access with rendergate.dev/auth-secret');
       const acknowledged = await cluster.review(route(acknowledging('AuthPolicy/a, SecurityPolicy/staff')));
       expect(acknowledged).toMatchObject({ allowed: true, warnings: [] });
     });
@@ -184,25 +183,21 @@ describe.each(RELEASES)('with %s', (release) => {
     const { port } = await startOrigin();
     const [web, slices] = service('shop', 'known', port) as [{ metadata: object }, object];
     const to = (path: string, name = path.slice(1)) => ({ rules: [prefixRule(path, name)] });
-    const served = await openGatewaySite(
-      [
-        ...[ingressClass, gatewayClass, ...['web', 'open'].flatMap((name) => service('shop', name, port))],
-        ...[{ ...web, metadata: { ...web.metadata, ...acknowledging('AuthorizationPolicy/staff') } }, slices],
-        gateway('shop', 'edge', [HTTP_LISTENER, http('inner', 'inner.test')]),
-        ...[httpRoute('shop', 'all', to('/', 'open')), httpRoute('shop', 'admin', to('/admin', 'open'))],
-        httpRoute('shop', 'done', to('/done', 'open'), acknowledging('SecurityPolicy/staff')),
-        ...[httpRoute('shop', 'web', to('/web')), httpRoute('shop', 'known', to('/known')), site()],
-        login({
-          targetRefs: [
-            ...['admin', 'done'].map((name) => target('HTTPRoute', name)),
-            target('Gateway', 'edge', { sectionName: 'inner' }),
-          ],
-        }),
-        istio({ targetRefs: [target('Service', 'web'), target('Service', 'known')] }),
-      ],
-      {},
-      { extends: release },
-    );
+    const served = await openGatewaySite([
+      ...[ingressClass, gatewayClass, ...['web', 'open'].flatMap((name) => service('shop', name, port))],
+      ...[{ ...web, metadata: { ...web.metadata, ...acknowledging('AuthorizationPolicy/staff') } }, slices],
+      gateway('shop', 'edge', [HTTP_LISTENER, http('inner', 'inner.test')]),
+      ...[httpRoute('shop', 'all', to('/', 'open')), httpRoute('shop', 'admin', to('/admin', 'open'))],
+      httpRoute('shop', 'done', to('/done', 'open'), acknowledging('SecurityPolicy/staff')),
+      ...[httpRoute('shop', 'web', to('/web')), httpRoute('shop', 'known', to('/known')), site()],
+      login({
+        targetRefs: [
+          ...['admin', 'done'].map((name) => target('HTTPRoute', name)),
+          target('Gateway', 'edge', { sectionName: 'inner' }),
+        ],
+      }),
+      istio({ targetRefs: [target('Service', 'web'), target('Service', 'known')] }),
+    ]);
     const statuses: Record<string, number> = {};
     for (const path of ['/', '/admin', '/done', '/web', '/known'])
       statuses[path] = (await served.ask('shop/edge', { host: 'a.test', path })).status;

@@ -198,37 +198,35 @@ test('a held backend is served by its terminating Pod until that stops', async (
   expect([await answer(), await answer()]).toEqual(['new', 'new']);
 });
 
-describe.each(['shipped', 'shipped-0.1'])('with %s', (name) => {
-  test('a Pod that follows an allow list gets no request, also after a failed reload', async () => {
-    const site = await LiveSite.create();
-    const pods = await Promise.all(['old', 'new'].map((text) => listen(createServer((_, reply) => reply.end(text)))));
-    const version = (port, annotations, more = []) => {
-      const services = ['web', 'other'].flatMap((one) => service('shop', one, port));
-      const objects = [ingressClass, gatewayClass, ...services, hosted('web', annotations), hosted('other'), ...more];
-      return site.render(objects, {}, { extends: name });
-    };
-    const answers = () =>
-      Promise.all(
-        ['web.test', 'other.test'].map(async (host) => {
-          const { status, text } = await send({ host }, site.ports.http);
-          return status === 200 ? text : status;
-        }),
-      );
-    await site.start(await version(pods[0], {}));
-    // The first certificate, passthrough host and Gateway change the shared frontends.
-    const firsts = [
-      certificate,
-      hosted('tls', {}, withTls('tls')),
-      gateway('shop', 'edge', [{ name: 'http', protocol: 'HTTP', port: site.ports.gateway }]),
-      ...(name === 'shipped' ? [hosted('vault', { 'ssl-passthrough': 'true' })] : []),
-    ];
-    const restricted = await version(pods[1], OFFICE, firsts);
-    const broken = { ...restricted, 'haproxy.cfg': `${restricted['haproxy.cfg']}\nbackend broken\n  nonsense\n` };
-    await expect(site.deploy(broken)).rejects.toThrow('rejected');
-    expect(await answers()).toEqual([503, 'new']);
-    await site.publish(restricted);
-    expect(await answers()).toEqual([503, 'new']);
-    await site.deploy(restricted);
-    expect(await answers()).toEqual([403, 'new']);
-  });
+test('a Pod that follows an allow list gets no request, also after a failed reload', async () => {
+  const site = await LiveSite.create();
+  const pods = await Promise.all(['old', 'new'].map((text) => listen(createServer((_, reply) => reply.end(text)))));
+  const version = (port, annotations, more = []) => {
+    const services = ['web', 'other'].flatMap((one) => service('shop', one, port));
+    const objects = [ingressClass, gatewayClass, ...services, hosted('web', annotations), hosted('other'), ...more];
+    return site.render(objects);
+  };
+  const answers = () =>
+    Promise.all(
+      ['web.test', 'other.test'].map(async (host) => {
+        const { status, text } = await send({ host }, site.ports.http);
+        return status === 200 ? text : status;
+      }),
+    );
+  await site.start(await version(pods[0], {}));
+  // The first certificate, passthrough host and Gateway change the shared frontends.
+  const firsts = [
+    certificate,
+    hosted('tls', {}, withTls('tls')),
+    gateway('shop', 'edge', [{ name: 'http', protocol: 'HTTP', port: site.ports.gateway }]),
+    hosted('vault', { 'ssl-passthrough': 'true' }),
+  ];
+  const restricted = await version(pods[1], OFFICE, firsts);
+  const broken = { ...restricted, 'haproxy.cfg': `${restricted['haproxy.cfg']}\nbackend broken\n  nonsense\n` };
+  await expect(site.deploy(broken)).rejects.toThrow('rejected');
+  expect(await answers()).toEqual([503, 'new']);
+  await site.publish(restricted);
+  expect(await answers()).toEqual([503, 'new']);
+  await site.deploy(restricted);
+  expect(await answers()).toEqual([403, 'new']);
 });

@@ -8,17 +8,16 @@ import { LiveSite } from './live-site.js';
 import { startOrigin } from './origin.js';
 
 it.each([
-  ['shipped', { 'body-size-max': '10' }, 413],
-  ['shipped', { 'body-size-max': '1m', 'body-length-required': 'true' }, 411],
-  ['shipped-0.1', nginxAnnotations({ 'proxy-body-size': '10' }), 413],
-  ['shipped-0.1', { 'body-size-max': '1m' }, 411],
-])('with %s and %j, a large body without a length gets %i', async (templates, annotations, status) => {
+  [{ 'body-size-max': '10' }, 413],
+  [{ 'body-size-max': '1m', 'body-length-required': 'true' }, 411],
+  [nginxAnnotations({ 'proxy-body-size': '10' }), 413],
+])('with %j, a large body without a length gets %i', async (annotations, status) => {
   const site = await LiveSite.create();
   const origin = await startOrigin();
   const rules = [rule('web.test', ['Prefix', '/', 'web'])];
   const web = ingress('shop', 'web', { ingressClassName: 'nginx', rules }, annotations);
   const objects = [compatibleClass, web, ...service('shop', 'web', origin.port)];
-  await site.start(await site.render(objects, {}, { extends: templates }));
+  await site.start(await site.render(objects));
   const client = connect(`http://127.0.0.1:${site.ports.http}`);
   const post = async (body?: string) => {
     const stream = client.request({ ':method': 'POST', ':authority': 'web.test' }).end(body);

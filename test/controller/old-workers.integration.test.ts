@@ -18,7 +18,6 @@ import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRou
 import { issue } from './tls-objects.js';
 
 const CLIENT = '127.0.0.7';
-const TEMPLATES = ['shipped', 'shipped-0.1'];
 const certificate = await issue('site', ['web.test', 'route.test', 'mutual.test']);
 const clientCa = await makeCa('clients');
 const clientPair = await sign(clientCa);
@@ -57,10 +56,8 @@ describe('after a reload', () => {
   const pods = Promise.all(['v1', 'v2', 'v3'].map(startPod));
   const sockets: Socket[] = [];
   let site: LiveSite;
-  let spec = {};
 
   afterEach(async () => {
-    spec = {};
     for (const socket of sockets.splice(0)) socket.destroy();
     await site.stop();
   });
@@ -89,7 +86,7 @@ describe('after a reload', () => {
       httpRoute('shop', 'route', { hostnames: ['route.test'], rules: [prefixRule('/', 'web')] }),
       ...more,
     ];
-    return site.render(objects, {}, spec);
+    return site.render(objects);
   }
 
   /** With this variable from start-haproxy.sh, the private sockets are files. Without it, they are abstract. */
@@ -117,8 +114,7 @@ describe('after a reload', () => {
     return ask;
   }
 
-  it.each(TEMPLATES)('with %s, idle connections reach current endpoints, and open streams continue', async (name) => {
-    spec = { extends: name };
+  it('idle connections reach current endpoints, and open streams continue', async () => {
     site = await LiveSite.create();
     const { http, https, gateway: listener } = site.ports;
     const first = await version(1);
@@ -215,8 +211,7 @@ describe('after a reload', () => {
     expect(await late()).toMatchObject({ status: 307, location: '/./' });
   });
 
-  it.each(TEMPLATES)('with %s, only the private socket accepts a claimed client address', async (name) => {
-    spec = { extends: name };
+  it('only the private socket accepts a claimed client address', async () => {
     site = await LiveSite.create();
     await site.start(await version(1, [hosted('closed', { 'allow-source-range': `${CLIENT}/32` })]), withScript());
     const claim = async (to): Promise<string> => {

@@ -83,7 +83,7 @@ describe('a profile', () => {
     const template = "defaults\n  mode http\nfrontend main\n  bind 127.0.0.1:8080\n<%~ group('backends') %>";
     const outputs = { 'haproxy.cfg': { template } };
     const sections = await sectionsOf(
-      await open([...base, site('a', 'web', { 'rate-limit-rps': '5' })], {}, { outputs }),
+      await open([...base, site('a', 'web', { 'rate-limit-rps': '5' })], {}, { extends: 'shipped-current', outputs }),
     );
     expect([...sections.keys()]).toEqual(['', 'main', 'a_web_web_80']);
     expect(sections.get('a_web_web_80')?.lines[0]).toMatch(/^ {2}stick-table /);

@@ -52,7 +52,5 @@ it.each(yamlExamples('RenderConfig'))('the RenderConfig in $name renders and pas
   const args = ['render', '--config', 'rendergate.yaml', '--resources', 'deploy/demo/manifests', '-o', 'out'];
   const { code, stderr } = await rendergate(args, { cwd: scratch.path });
   expect(code === 0 ? 'rendered' : `exit code ${code}: ${stderr}`).toBe('rendered');
-  // An example that depends on internals would extend the frozen configuration, with a warning.
-  expect(stderr).not.toContain('shipped-0.1');
   expect(stderr).not.toMatch(DOUBT);
 });

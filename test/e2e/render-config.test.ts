@@ -238,7 +238,7 @@ describe('a RenderConfig of a real kube-apiserver', () => {
     const withSpec = (spec: object): string => JSON.stringify({ ...(JSON.parse(document()) as object), spec });
     expect(apply(withSpec({ extraContext: {} })).text).toContain('components is required unless extends is set');
     const spec = {
-      extends: 'shipped',
+      extends: 'shipped-current',
       extraContext: { publishService: 'edge', defaults: { retries: 7 } },
       components: { certificates: null, 'crt-list': { whenAnyPathExists: null } },
       outputs: { 'certs/': null },
@@ -258,7 +258,6 @@ describe('a RenderConfig of a real kube-apiserver', () => {
   });
 
   it('that takes routes is held until the command in its status is run', async () => {
-    // The previous step has selected the templates of 0.1, which declare no traffic.
     expect(apply(document(withComment('declared'))).code).toBe(0);
     await until(() => published().includes('# declared'));
     const patch = JSON.stringify({ spec: { extraContext: { controller: 'example.com/other' } } });

@@ -12,8 +12,10 @@ import { openRooted } from '../support/runtime-world.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 
 const OFF = { watchedResources: { gateways: { enabled: false } } };
-const MAIN = { outputs: { 'haproxy.cfg': { template: "<%~ group('backends') %>" } } };
+const MAIN = { extends: 'shipped-current', outputs: { 'haproxy.cfg': { template: "<%~ group('backends') %>" } } };
 const NAMESPACE = { apiVersion: 'v1', kind: 'Namespace', resource: 'namespaces' };
+const ROUTES = { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', resource: 'httproutes' };
+const GROUP = { components: { own: { source: 'services', group: 'routes', template: '', effects: ['recordEvent'] } } };
 
 const extend = (spec: object): RenderConfig =>
   parseConfigObject({ apiVersion: API_VERSION, kind: KIND, spec: { extends: 'shipped', ...spec } });
@@ -23,19 +25,9 @@ describe('Gateway API in an extension of the shipped configuration', () => {
   it.each([
     ['the switch', OFF],
     ['a replaced haproxy.cfg', MAIN],
-    ['another kind under its alias', { watchedResources: { gateways: NAMESPACE } }],
-    [
-      'a watch of its kind',
-      {
-        watchedResources: {
-          own: { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', resource: 'httproutes' },
-        },
-      },
-    ],
-    [
-      'a group of the same name',
-      { components: { own: { source: 'services', group: 'routes', template: '', effects: ['recordEvent'] } } },
-    ],
+    ['the switch, beside a watch of its kind', { watchedResources: { ...OFF.watchedResources, own: ROUTES } }],
+    ['the switch, beside a group of the same name', { ...OFF, ...GROUP }],
+    ['a replaced haproxy.cfg, beside both', { ...MAIN, ...GROUP, watchedResources: { own: ROUTES } }],
   ])('is turned off by %s', (_, spec) => {
     const config = extend(spec);
     expect([
@@ -43,6 +35,32 @@ describe('Gateway API in an extension of the shipped configuration', () => {
       config.apply.kinds,
       reviewScope(config).families.map(({ classes }) => classes.kind),
     ]).toEqual([false, [], ['IngressClass']]);
+  });
+
+  it.each([
+    [
+      { watchedResources: { gateways: NAMESPACE } },
+      /gateways.kind: .* the alias gateways too; give your watch another/,
+    ],
+    [{ watchedResources: { own: ROUTES } }, /own.kind: .* the watch httproutes too; .*gateways.enabled to false/],
+    [{ watchedResources: { httproutes: NAMESPACE } }, /httproutes.kind: .* the watch httproutes too/],
+    [GROUP, /components.own.group: .* the group "routes" too; rename your group/],
+  ])('refuses a name of its own in %j', (spec, message) => {
+    expect(() => extend(spec)).toThrow(message);
+  });
+
+  it('leaves its alias to an own watch when it is off', () => {
+    const { watchedResources, components } = extend({
+      watchedResources: { ...OFF.watchedResources, httproutes: ROUTES },
+      components: { own: { ...GROUP.components.own, source: 'httproutes' } },
+    });
+    expect(watchedResources.filter(({ kind }) => kind === 'HTTPRoute')).toMatchObject([{ review: false }]);
+    expect(components.filter(({ sources }) => sources.includes('httproutes')).map(({ name }) => name)).toEqual(['own']);
+  });
+
+  it('shares a group if it is turned on', () => {
+    const group = { components: { own: { ...GROUP.components.own, group: 'gateway-status', kind: 'text' } } };
+    expect(servesGateways(extend({ ...group, watchedResources: { gateways: { enabled: true } } }))).toBe(true);
   });
 
   it('leaves no RBAC rule or output when it is off', async () => {

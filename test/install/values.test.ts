@@ -61,7 +61,7 @@ describe('manifests --values', () => {
     ['service:', /values.yaml:1:1.*service: is empty/],
     ['service:\n  annotations:\n    a:', /values.yaml:3:5.*is empty/],
     ['extraContext: { trustedProxy: [] }', /did you mean "trustedProxies"/],
-    ['config: { components: { hosts: { template: "<% if ( %>" } } }', /does not compile/],
+    ['config: { snippets: { extra-global: { template: "<% if ( %>" } } }', /does not compile/],
   ])('rejects %j', (content, message) => {
     expect(() => resolve(content)).toThrow(message);
   });

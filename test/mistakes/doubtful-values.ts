@@ -25,7 +25,7 @@ export const DOUBTFUL = {
       defaults: { 'timeout server': 3000000, 'timeout client': '300', 'timeout tunnel': 0, retries: 3 },
       defaultAnnotations: { 'rendergate.dev/allow-source-range': '10.0.0.0/8,10.1.2.3/16' },
     },
-    config: { snippets: { 'extra-fronted': { template: 'http-request deny' }, banner: { template: 'a' } } },
+    config: { snippets: { 'extra-fronted': { template: '' }, 'extra-global': { template: '<%~ snippet(args.a) %>' } } },
   },
   warnings: [
     'haproxy.replicas has no effect unless haproxy.kind is Deployment',
@@ -45,7 +45,6 @@ export const DOUBTFUL = {
     'extraContext.defaults["timeout client"] has no unit, so it is 300 ms',
     'extraContext.defaultAnnotations["rendergate.dev/allow-source-range"] has 10.1.2.3/16',
     'snippets.extra-fronted has no effect, because no template renders it; did you mean "extra-frontend"?',
-    "snippets.banner has no effect, because no template renders it; call snippet('banner')",
   ],
 };
 

@@ -8,7 +8,7 @@ import { makeScratch } from '../support/scratch.js';
 import { startServe } from '../support/server.js';
 import { rendergate } from '../cli/run-cli.js';
 
-const scratch = makeScratch('rg-clash-');
+const scratch = makeScratch('rg-gateway-warning-');
 afterAll(() => scratch.remove());
 
 const document = (spec: object): Record<string, unknown> => ({
@@ -17,17 +17,14 @@ const document = (spec: object): Record<string, unknown> => ({
   metadata: { name: 'own' },
   spec: { extends: 'shipped', ...spec },
 });
-const CLASH = {
-  components: { mine: { source: 'ingresses', group: 'routes', kind: 'text', template: '' } },
-  outputs: { 'mine.txt': { kind: 'text', template: "<%~ group('routes') %>" } },
-};
-const WARNING =
-  'Gateway API support is off, so it serves no Gateway or route: spec.components.mine uses the group "routes"';
+const { template } = loadConfig(SHIPPED_CONFIG).outputs[0].content;
+const REPLACED = { extends: 'shipped-current', outputs: { 'haproxy.cfg': { template: template.text } } };
+const WARNING = 'Gateway API support is off, so it serves no Gateway or route: spec.outputs replaces haproxy.cfg';
 
 describe('a configuration that turns Gateway API off as a side effect', () => {
   const config = join(scratch.path, 'rendergate.yaml');
   const resources = scratch.folder('resources');
-  writeFileSync(config, JSON.stringify(document(CLASH)));
+  writeFileSync(config, JSON.stringify(document(REPLACED)));
 
   it.each([
     ['config'],
@@ -49,12 +46,10 @@ describe('a configuration that turns Gateway API off as a side effect', () => {
     }
   });
 
-  it('is reported if it replaces haproxy.cfg, and not if it sets enabled itself', () => {
+  it('is not reported if it sets enabled itself', () => {
     const warnings = (spec: object): unknown => parseCheckedObject(document(spec)).warnings;
-    const template = loadConfig(SHIPPED_CONFIG).outputs[0].content.template.text;
-    const replaced = { extends: 'shipped-0.2', outputs: { 'haproxy.cfg': { template } } };
-    expect(warnings(replaced)).toEqual([expect.stringContaining('spec.outputs replaces haproxy.cfg')]);
-    expect(warnings({ ...CLASH, watchedResources: { gateways: { enabled: false } } })).toBeUndefined();
+    expect(warnings(REPLACED)).toEqual([expect.stringContaining(WARNING)]);
+    expect(warnings({ ...REPLACED, watchedResources: { gateways: { enabled: false } } })).toBeUndefined();
     expect(warnings({})).toBeUndefined();
   });
 });

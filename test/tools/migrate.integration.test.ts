@@ -102,14 +102,6 @@ it('names the Gateway API objects that it does not judge', async () => {
   expect(stdout).toMatch(/Not judged.*HTTPRoute shop\/backoffice\n.*review --gateway-class/);
 });
 
-it('names an ignored annotation with the templates of 0.1 too', async () => {
-  const config = join(makeScratch().path, 'config.json');
-  const head = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'frozen' } };
-  writeFileSync(config, JSON.stringify({ ...head, spec: { extends: 'shipped-0.1' } }));
-  const { ingresses } = await migrate([nginx('differs', { 'limit-rate': '5' })], '--config', config);
-  expect(ingresses).toMatchObject([{ status: 'differs', findings: [{ annotation: `${NGINX}limit-rate` }] }]);
-});
-
 it('lists every blocker in one run, and invents none', async () => {
   const paths = rule('many.example.com', ['Prefix', '/a(', 'web'], ['Prefix', '/ok', 'web'], ['Prefix', '/b(', 'web']);
   const annotations = {

@@ -1,90 +1,111 @@
-import { readFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
-import { ALL_ROWS } from '../../scripts/generate/annotations-page.js';
-import { ANNOTATION_CHANGES } from '../../src/tools/upgrade/changes.js';
+import { afterAll, beforeEach, expect, it } from '@jest/globals';
+import { stringify } from 'yaml';
+import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
 import { type CliResult, manifests, rendergate } from '../cli/run-cli.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from '../controller/gateway-objects.js';
 import { service } from '../support/objects.js';
-import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
+import { FakeInstall } from './live/fake-install.js';
 
 const scratch = makeScratch('rg-upgrade-check-');
 afterAll(() => scratch.remove());
 
-let trees = 0;
+const documentOf = (spec: object): object => ({
+  apiVersion: API_VERSION,
+  kind: KIND,
+  metadata: { name: 'haproxy' },
+  spec: { extends: 'shipped', ...spec },
+});
+const mounted = (spec: object, files: [string, string][] = []): object => ({
+  kind: 'files',
+  file: '/etc/rendergate/rendergate.yaml',
+  text: stringify(documentOf(spec)),
+  files,
+});
 
-function check(routes: object[], from = '0.5.0'): Promise<CliResult> {
-  const objects = [gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web', 80), ...routes];
-  return rendergate([
-    'upgrade-check',
-    '--from',
-    from,
-    '--resources',
-    manifests(join(scratch.path, `${trees++}`), objects),
-  ]);
-}
+const CONFIG = join(scratch.path, 'rendergate.yaml');
+const CHART_OBJECTS = join(scratch.path, 'objects.yaml');
+writeFileSync(CONFIG, stringify(documentOf({})));
+writeFileSync(CHART_OBJECTS, stringify(gatewayClass));
 
-function route(name: string, annotation: string, value: string, spec: object = {}): object {
-  const annotations = { [`rendergate.dev/${annotation}`]: value };
-  return httpRoute(
-    'shop',
-    name,
-    { hostnames: [`${name}.test`], rules: [prefixRule('/', 'web')], ...spec },
-    { annotations },
-  );
-}
+let install: FakeInstall;
+beforeEach(async () => {
+  install = await FakeInstall.start();
+});
 
-const INVALID = route('invalid', 'response-headers', 'no colon');
+const check = (...flags: string[]): Promise<CliResult> =>
+  rendergate(['upgrade-check', '--kubeconfig', install.kubeconfig, '--config', CONFIG, ...flags]);
+/** With the flags of the chart's hook. */
+const hook = (): Promise<CliResult> =>
+  check('--install-namespace', 'edge', '--chart-objects', CHART_OBJECTS, '--best-effort');
 
-it('names the routes of this controller whose annotations take effect, without the values', async () => {
-  const grpc = { rules: [{ backendRefs: [{ name: 'web', port: 80 }] }] };
-  const { code, stdout } = await check([
-    route('headers', 'request-headers', 'Authorization: Bearer hidden'),
-    { ...route('grpc', 'load-balance', 'leastconn', grpc), kind: 'GRPCRoute' },
-    route('applied', 'allow-source-range', '10.0.0.0/8'),
-    route('broken', 'timeout-connect', '5s', { rules: [prefixRule('/', 'missing')] }),
-    gateway('shop', 'theirs', undefined, { gatewayClassName: 'other' }),
-    route('foreign', 'timeout-connect', '5 parsecs', { parentRefs: [{ name: 'theirs' }] }),
-  ]);
+it('passes although a route is quarantined, and the running release is unknown', async () => {
+  const annotations = { 'rendergate.dev/timeout-connect': '5 seconds' };
+  const route = httpRoute('shop', 'cart', { rules: [prefixRule('/', 'web')] }, { annotations });
+  install.hasReports = false;
+  install.accept(mounted({}));
+  await install.publish([[gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web', 80), route]]);
+  const routes = await rendergate(['routes', '--kubeconfig', install.kubeconfig, '-n', 'shop']);
+  expect(routes.stdout).toMatch(/cart.*quarantined|quarantined.*cart/);
 
-  expect(stdout.split('\n')).toEqual([
-    'GRPCRoute shop/grpc',
-    '  rendergate.dev/load-balance was ignored, and now chooses the Pod for a request',
-    'HTTPRoute shop/broken',
-    '  rendergate.dev/timeout-connect was ignored, and now limits the time to connect to a Pod',
-    'HTTPRoute shop/headers',
-    '  rendergate.dev/request-headers was ignored, and now changes the headers of requests',
-    '3 objects change with the upgrade, and 0 would fail. To keep an object as it is, remove these annotations.',
-    '',
-  ]);
+  const { code, stdout, stderr } = await hook();
+
+  expect(stdout).toContain('This release accepts the configuration in use.');
+  expect(stderr).not.toContain('were not checked');
   expect(code).toBe(0);
 });
 
-it('fails for invalid values, and for headers that no longer fit beside a filter', async () => {
-  const set = [{ name: 'X-Filter', value: 'a'.repeat(4000) }];
-  const rules = [
-    prefixRule('/', 'web', { filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set } }] }),
-  ];
-  const { code, stdout } = await check([
-    INVALID,
-    route('refused', 'timeout-connect', '5 parsecs'),
-    route('large', 'request-headers', `X: ${'a'.repeat(3000)}`, { rules }),
-  ]);
+it.each([
+  ['spec.extends: "shipped-0.1" cannot be extended', mounted({ extends: 'shipped-0.1' })],
+  ['spec.extends: "shipped-0.1" cannot be', { kind: 'object', object: documentOf({ extends: 'shipped-0.1' }) }],
+  [
+    'spec.snippets.frontend-headers: is the name of an internal shipped snippet',
+    mounted({ snippets: { 'frontend-headers': { templateFile: 'headers.eta' } } }, [['headers.eta', '# mine\n']]),
+  ],
+  ['spec.snippets.banner: has no effect', mounted({ snippets: { banner: { template: '' } } })],
+  ['spec.modules.cors: has no effect', mounted({ extends: 'shipped-0.2', modules: { cors: { code: '' } } })],
+])('stops the hook for a stored configuration, although the new one is valid: %s', async (cause, source) => {
+  install.accept(source);
 
-  expect(stdout).toMatch(
-    /shop\/invalid\n.*\n {2}FAILS after the upgrade \(failing\): 403.*\n {2}Event: .*response-headers: /,
-  );
-  expect(stdout).toMatch(/shop\/refused\n.*\n {2}FAILS after the upgrade \(quarantined\): .*timeout-connect/);
-  expect(stdout).toMatch(/shop\/large\n.*\n {2}FAILS after the upgrade \(rejected\): .*together with the annotations/);
-  expect(stdout).toContain('3 would fail');
-  expect(code).toBe(1);
+  const { code, stdout } = await hook();
+
+  expect(stdout).toContain(cause);
+  expect(stdout).toMatch(/on release 0.7.0, set extends: shipped-current and correct the overrides, then upgrade.\n$/);
+  expect([code, [...install.methods]]).toEqual([1, ['GET']]);
 });
 
-it.each(['0.6.0', '0.10.0'])('names nothing if %s is running', async (from) => {
-  expect(await check([INVALID], from)).toMatchObject({
+it.each(['shipped-current', 'shipped-0.2'])('passes for a stored override with %s', async (name) => {
+  install.accept(mounted({ extends: name, snippets: { 'frontend-headers': { template: '' } } }));
+
+  expect(await check()).toMatchObject({ code: 0, stdout: expect.stringContaining('the configuration in use') });
+});
+
+it('passes if nothing is stored', async () => {
+  expect(await check('--install-namespace', 'other')).toMatchObject({
     code: 0,
-    stdout: `No ignored annotation takes effect after release ${from}.\n`,
+    stdout: expect.stringContaining('No install has stored a configuration.'),
+  });
+});
+
+it('is incomplete without the permission to read the stored configuration', async () => {
+  install.forbids = (path) => path.includes('/secrets/');
+
+  expect(await check()).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot read the configuration') });
+  expect(await hook()).toMatchObject({ code: 0, stderr: expect.stringContaining('in use were not checked') });
+});
+
+it.each([
+  ['0.6.0', 'warning: an install of release 0.6.0 cannot be upgraded directly; upgrade it to 0.7.0 first\n'],
+  ['0.7.0', ''],
+  ['0.10.0', ''],
+])('accepts --from %s', async (from, stderr) => {
+  const resources = manifests(join(scratch.path, from), [gatewayClass]);
+
+  expect(await rendergate(['upgrade-check', '--from', from, '--resources', resources])).toMatchObject({
+    code: 0,
+    stderr,
   });
 });
 
@@ -94,16 +115,6 @@ it('only warns with --best-effort if it cannot read the cluster', async () => {
   expect(await rendergate(unreadable)).toMatchObject({ code: 2 });
   expect(await rendergate([...unreadable, '--best-effort'])).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining('the objects were not checked: cannot connect to a cluster'),
+    stderr: expect.stringContaining('the settings in use were not checked: cannot connect to a cluster'),
   });
-});
-
-it('lists only annotations that apply to routes, and that the changelog names', () => {
-  const changelog = readFileSync(join(PROJECT_ROOT, 'CHANGELOG.md'), 'utf8');
-  const names = ANNOTATION_CHANGES.flatMap(({ effects }) => Object.keys(effects));
-  const isNamed = (name: string): boolean =>
-    [name, name.replace(/\w+$/, '*')].some((one) => changelog.includes(`\`${one}\``));
-
-  expect(ALL_ROWS.filter((row) => row.appliesToRoutes).map(({ name }) => name)).toEqual(expect.arrayContaining(names));
-  expect(names.filter((name) => !isNamed(name))).toEqual([]);
 });

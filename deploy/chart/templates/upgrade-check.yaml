@@ -41,7 +41,7 @@ data:
 {{ include "rendergate.checkPod" (dict "root" . "name" $name "hook" $hook "configMap" $name) }}
 {{- if not (hasPrefix "pre-install" $hook) }}
 {{- /*
-Checks the cluster's objects: which would lose routes, and whose annotations the new image begins to apply. It has a Pod of its
+Checks that the new image accepts the configuration in use, and that no object would lose routes. It has a Pod of its
 own, because it needs a token. A policy may keep it from the API server, which must not prevent the upgrade.
 */}}
 ---

@@ -5,17 +5,21 @@ import { withClusterByDefault, withGateways, withInputs, withKube } from '../inp
 
 const EXAMPLES = examples(
   ['Check the current cluster before an upgrade to this release', 'upgrade-check --kube --values values.yaml'],
-  ['Check manifests that release 0.5.0 serves', 'upgrade-check --resources manifests/ --from 0.5.0'],
+  ['Check an install that follows a RenderConfig object', 'upgrade-check --kube --config rendergate.yaml'],
 );
 
 export function addUpgradeCheckCommand(root: Command): void {
   const command = withGateways(withInputs(root.command('upgrade-check'), 'warn'))
-    .summary('List the objects whose ignored annotations this release applies')
+    .summary('Check that this release can take over an install')
     .description(
-      'List the objects with an annotation that the running release ignores and this release applies. Changes nothing. ' +
-        'Exit codes: 0 none of them would fail, 1 one would, 2 incomplete check or usage error.',
+      'Check that this release accepts the new configuration, and the one that the install uses. Changes nothing. ' +
+        'Exit codes: 0 it does, 1 the upgrade must not be applied, 2 invalid new configuration, incomplete check or usage error.',
     )
-    .option('--from <version>', "the running release (default: that in the install's route reports)", validVersion)
+    .option(
+      '--from <version>',
+      'the running release, to get a warning if it is too old for a direct upgrade',
+      validVersion,
+    )
     .option('--checker-socket <path>', 'run the checks through `rendergate checker` on this Unix socket')
     .addOption(
       new Option(
@@ -36,6 +40,6 @@ export function addUpgradeCheckCommand(root: Command): void {
 }
 
 function validVersion(value: string): string {
-  if (!/^\d+\.\d+\.\d+$/.test(value)) throw new InvalidArgumentError('Expected a version such as 0.5.0.');
+  if (!/^\d+\.\d+\.\d+$/.test(value)) throw new InvalidArgumentError('Expected a version such as 0.7.0.');
   return value;
 }

@@ -281,7 +281,11 @@ export const jsonMapping = z.custom<{ readonly [key: string]: Json }>().superRef
 
 /** The value of `spec.extends` that names the configuration in the package. */
 export const SHIPPED = 'shipped';
-export const EXTENDABLE = [SHIPPED, 'shipped-current', 'shipped-0.1', 'shipped-0.2'] as const;
+/** The same, for a document that overrides or uses internal parts. */
+export const SHIPPED_CURRENT = 'shipped-current';
+/** It is refused, but the CRD keeps the value, so that a stored object can still be read and corrected. */
+export const REMOVED_TEMPLATES = 'shipped-0.1';
+export const EXTENDABLE = [SHIPPED, SHIPPED_CURRENT, REMOVED_TEMPLATES, 'shipped-0.2'] as const;
 
 /** Sections of `spec` whose entries an extending document adds, changes or removes by name. */
 export const NAMED_SECTIONS: readonly string[] = [
@@ -298,7 +302,7 @@ const spec = z.strictObject({
     .enum(EXTENDABLE)
     .optional()
     .describe(
-      'Inherit the shipped configuration. The other fields override it. shipped-current and shipped-0.1 choose the release whose internal parts are replaced or used. shipped-0.2 is an alias of shipped-current.',
+      'Inherit the shipped configuration. The other fields override it. Only shipped-current, or its alias shipped-0.2, can override internal parts. shipped-0.1 is refused.',
     ),
   watchedResources: z.record(alias, watchedResource),
   controllerResources: orEmpty(z.record(alias, controllerResource).default({})),

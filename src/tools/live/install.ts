@@ -104,11 +104,17 @@ export class Install {
     return metadata?.labels?.['app.kubernetes.io/managed-by'] === 'Helm' ? undefined : metadata?.name;
   }
 
+  /** The accepted configuration as it was written. Rejects if it cannot be read. */
+  async acceptedSource(): Promise<ConfigSource> {
+    const stored = await this.#record(publishedNamespace(this.namespace), `${PUBLISHED_NAME}-accepted-config`);
+    const { CONFIG_SOURCE } = await import('../../app/accepted/config-source.js');
+    return CONFIG_SOURCE.parse(stored);
+  }
+
   acceptedConfig(): Promise<AcceptedConfig | undefined> {
     return this.attempt('the configuration in use', async () => {
-      const stored = await this.#record(publishedNamespace(this.namespace), `${PUBLISHED_NAME}-accepted-config`);
-      const { CONFIG_SOURCE, parseConfigSource } = await import('../../app/accepted/config-source.js');
-      const source = CONFIG_SOURCE.parse(stored);
+      const source = await this.acceptedSource();
+      const { parseConfigSource } = await import('../../app/accepted/config-source.js');
       const title = { shipped: 'shipped', files: 'mounted files', object: 'RenderConfig object' }[source.kind];
       return { config: parseConfigSource(source), source, title };
     });

@@ -5,6 +5,7 @@ extraContext:
   global: { maxconn: 2000000 }
   defaults: { timeout client: null }
 config:
+  extends: shipped-current
   watchedResources:
     secrets: { namespaces: [shop, blog] }
     widgets: { apiVersion: example.com/v1, kind: Widget, resource: widgets, optional: true }
@@ -32,4 +33,4 @@ config:
       http://lists.example.com: {}
       http://lists.example.com:10080: {}
   snippets:
-    last: { template: "ends with blank lines\n\n" }
+    extra-global: { template: "ends with blank lines\n\n" }

@@ -1,3 +1,4 @@
 config:
+  extends: shipped-current
   outputs:
     haproxy.cfg: { template: "<%~ group('backends') %>" }

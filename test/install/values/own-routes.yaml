@@ -1,3 +1,4 @@
+gatewayAPI: { enabled: false }
 config:
   components:
     own: { source: services, group: routes, template: "", effects: [recordEvent] }

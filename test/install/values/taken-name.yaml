@@ -1,3 +1,0 @@
-config:
-  components:
-    listener-index: { source: services, group: mine, template: "", effects: [recordEvent] }
