@@ -35,7 +35,7 @@ const site = await openGatewaySite(
     onHost('closed', 'closed.test', ROOT, { 'allow-source-range': '127.0.0.3/32' }),
   ],
   {},
-  { snippets },
+  { extends: 'shipped-current', snippets },
 );
 const ask = (request: Ask): ReturnType<typeof send> => send(request, site.ingressPort);
 

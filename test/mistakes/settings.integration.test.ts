@@ -184,7 +184,6 @@ describe('valid values', () => {
     );
     const warnings = files.flatMap((file) => warningsOfValues(readFileSync(file, 'utf8')));
     expect(warnings.filter((warning) => DOUBT.test(warning))).toEqual([
-      expect.stringContaining('snippets.last has no effect'),
       expect.stringContaining('certManager.issuerRef has no effect'),
     ]);
   });

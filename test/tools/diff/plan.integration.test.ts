@@ -176,7 +176,7 @@ describe('with a cluster', () => {
     const marker = join(scratch.path, 'ran');
     install.accept({ kind: 'object', object: renderConfig({ check: { command: ['touch', marker] } }) });
     const components = { backends: { template: "<% fail('spec.rules', 'not this one') %>" } };
-    const found = await report(...kube, '--config', file(renderConfig({ components })));
+    const found = await report(...kube, '--config', file(renderConfig({ extends: 'shipped-current', components })));
     expect(found).toMatchObject({ code: 1, hold: { state: 'held' } });
     expect(found.hold.losses).toContainEqual({
       object: 'ingresses shop/shop',
