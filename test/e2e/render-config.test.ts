@@ -248,13 +248,17 @@ describe('a RenderConfig of a real kube-apiserver', () => {
     await until(() => published().includes('retries 7'));
 
     plane.mustKubectl(['create', 'service', 'loadbalancer', 'edge', '--tcp=80', '-n', 'rendergate']);
-    const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip: '203.0.113.9' }] } } });
-    plane.mustKubectl(['patch', 'service', 'edge', '-n', 'rendergate', '--subresource=status', '-p', patch]);
-    const hasAddress = (): boolean =>
-      plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop']).includes('203.0.113.9');
-    await poll(hasAddress);
+    const listed = (): string => plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop']);
+    for (const ip of ['203.0.113.8', '203.0.113.9']) {
+      const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip }] } } });
+      plane.mustKubectl(['patch', 'service', 'edge', '-n', 'rendergate', '--subresource=status', '-p', patch]);
+      await poll(() => listed().includes(ip));
+    }
+    expect(listed()).not.toContain('203.0.113.8');
+    // An Ingress keeps its last address while the setting names a Service.
     plane.mustKubectl(['delete', 'service', 'edge', '-n', 'rendergate']);
-    await poll(() => !hasAddress());
+    expect(apply(withSpec({ ...spec, extraContext: { publishService: '' } })).code).toBe(0);
+    await poll(() => !listed().includes('203.0.113.9'));
   });
 
   it('that takes routes is held until the command in its status is run', async () => {
