@@ -238,7 +238,7 @@ describe('a RenderConfig of a real kube-apiserver', () => {
     const withSpec = (spec: object): string => JSON.stringify({ ...(JSON.parse(document()) as object), spec });
     expect(apply(withSpec({ extraContext: {} })).text).toContain('components is required unless extends is set');
     const spec = {
-      extends: 'shipped',
+      extends: 'shipped-current',
       extraContext: { publishService: 'edge', defaults: { retries: 7 } },
       components: { certificates: null, 'crt-list': { whenAnyPathExists: null } },
       outputs: { 'certs/': null },
@@ -248,17 +248,20 @@ describe('a RenderConfig of a real kube-apiserver', () => {
     await until(() => published().includes('retries 7'));
 
     plane.mustKubectl(['create', 'service', 'loadbalancer', 'edge', '--tcp=80', '-n', 'rendergate']);
-    const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip: '203.0.113.9' }] } } });
-    plane.mustKubectl(['patch', 'service', 'edge', '-n', 'rendergate', '--subresource=status', '-p', patch]);
-    const hasAddress = (): boolean =>
-      plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop']).includes('203.0.113.9');
-    await poll(hasAddress);
+    const listed = (): string => plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop']);
+    for (const ip of ['203.0.113.8', '203.0.113.9']) {
+      const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip }] } } });
+      plane.mustKubectl(['patch', 'service', 'edge', '-n', 'rendergate', '--subresource=status', '-p', patch]);
+      await poll(() => listed().includes(ip));
+    }
+    expect(listed()).not.toContain('203.0.113.8');
+    // An Ingress keeps its last address while the setting names a Service.
     plane.mustKubectl(['delete', 'service', 'edge', '-n', 'rendergate']);
-    await poll(() => !hasAddress());
+    expect(apply(withSpec({ ...spec, extraContext: { publishService: '' } })).code).toBe(0);
+    await poll(() => !listed().includes('203.0.113.9'));
   });
 
   it('that takes routes is held until the command in its status is run', async () => {
-    // The previous step has selected the templates of 0.1, which declare no traffic.
     expect(apply(document(withComment('declared'))).code).toBe(0);
     await until(() => published().includes('# declared'));
     const patch = JSON.stringify({ spec: { extraContext: { controller: 'example.com/other' } } });
