@@ -4,7 +4,7 @@ import type { ConfigRevision } from './iterations/config-revision.js';
 
 interface Facts {
   readonly version: string;
-  /** What its container's memory request has to cover. Releases up to 0.6 do not send it. */
+  /** What its container's memory request has to cover. */
   readonly memoryBytes?: number | undefined;
 }
 
@@ -12,7 +12,7 @@ export interface ServerFacts extends Facts {
   /** Such as "generation 3". Undefined for the configuration that it has started with. */
   readonly configuration?: string | undefined;
   readonly newest?: ConfigRevision | undefined;
-  /** What is wrong with the configuration in use, although it runs. Releases up to 0.4 do not send it. */
+  /** What is wrong with the configuration in use, although it runs. */
   readonly configWarnings?: readonly string[] | undefined;
   /** Of its last publication. */
   readonly published?: { readonly occurrence: string; readonly digest: string } | undefined;
@@ -20,7 +20,7 @@ export interface ServerFacts extends Facts {
   readonly storeProblem?: string | undefined;
   /** The connected followers, unless `--followers` names a Service that lists them. */
   readonly followers?: readonly (FollowerReport & { readonly name: string })[] | undefined;
-  /** The number of quarantined objects. Its gauge can be seconds behind. Releases up to 0.4 do not send it. */
+  /** The number of quarantined objects. Its gauge can be seconds behind. */
   readonly quarantined?: number | undefined;
   /** Why route reports are out of date. */
   readonly reportProblem?: string | undefined;
@@ -31,6 +31,6 @@ export interface FollowerFacts extends Facts {
   readonly problem?: string | undefined;
   /** The API server has refused to let it read that. */
   readonly isForbidden: boolean;
-  /** Its links that are down, each with cause, effect and fix. Releases up to 0.4 do not send it. */
+  /** Its links that are down, each with cause, effect and fix. */
   readonly warnings?: readonly string[];
 }

@@ -75,8 +75,7 @@ export class PersistentContents {
     this.#loaded = this.#loaded?.filter(({ key }) => !answered.has(key));
     // A record that could not be read may have the only copy of a text.
     if (this.#loaded === undefined && this.#saved.some(({ text }) => text === undefined)) return;
-    // Release 0.4 requires `authority`.
-    this.store.write({ contents: this.#saved.map((entry) => ({ ...entry, authority: '' })) });
+    this.store.write({ contents: this.#saved });
   }
 }
 

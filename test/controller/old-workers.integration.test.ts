@@ -229,14 +229,6 @@ describe('after a reload', () => {
     for (const port of ['http', 'https']) expect(statSync(`${site.socket}.${port}`).mode & 0o777).toBe(0o600);
   });
 
-  it('a request that a worker of 0.2.0 passes to the public port is not served under the address of the proxy', async () => {
-    site = await LiveSite.create();
-    await site.start(await version(1, [hosted('closed', { 'allow-source-range': '127.0.0.1/32' })]));
-    const headers = { 'x-rendergate-handover': 'key/', 'x-rendergate-handover-client': CLIENT };
-    const reply = await send({ host: 'closed.test', path: '/a?b', headers }, site.ports.http);
-    expect(reply).toMatchObject({ status: 307, headers: { location: '/./a?b' } });
-  });
-
   it('idle HTTPS connections are served while another host starts and stops passthrough', async () => {
     site = await LiveSite.create();
     const without = await version(1);

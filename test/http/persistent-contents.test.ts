@@ -20,12 +20,7 @@ const need = (name, more = {}) => ({
   isPersistent: true,
   ...more,
 });
-/** As release 0.4.0 wrote it. */
-const stored = (name, authority = '') => ({
-  key: `?http\0${urlOf(name)}\0persistent `,
-  authority,
-  text: `old ${name}`,
-});
+const stored = (name) => ({ key: `?http\0${urlOf(name)}\0persistent `, text: `old ${name}` });
 const requestsFor = (name) => server.log.filter((line) => line.startsWith(`/${name} `)).length;
 async function untilPolled(name) {
   const before = requestsFor(name);
@@ -92,7 +87,7 @@ it.each([
   closeAtEnd(() => scratch.remove());
   writeFileSync(join(scratch.path, 'token'), 'Bearer s3cret');
   server.answers.set('/private', answer);
-  const record = { contents: [stored('private', 'the digest of an earlier process')] };
+  const record = { contents: [{ ...stored('private'), authority: 'the digest of an earlier process' }] };
   const { textOf, offered } = open(record, { credentials: scratch.path, origin: { credentials: 'token' } });
   expect(await textOf(need('private'))).toBe('old private');
   await untilPolled('private');

@@ -62,8 +62,6 @@ export function limitLines(extraContext: ExtraContext, ownLines: string, bufferS
     'set-var proc.max_clients': (isDerived || 'maxconn' in maxconnWithReserve(extraContext)) && clients,
     // For the TCP services, TLSRoutes and TCPRoutes of one namespace.
     'set-var proc.max_per_namespace': `${clients},div(2)`,
-    // A follower of release 0.6 measures only with this.
-    'set-var proc.memory_limit': isDerived && `int(${MEMORY})`,
     'set-var proc.window_bytes': `int(${windowBytes(ownLines, bufferSize)})`,
     // The overload manager changes these.
     'set-var proc.counted_above': `${clients},div(2)`,

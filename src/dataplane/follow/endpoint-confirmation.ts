@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { setLast } from '../../util/set-last.js';
-import { type Confirmation, type Heartbeat, HEARTBEAT_MS } from '../publish/heartbeat.js';
+import { type Confirmation, HEARTBEAT_MS } from '../publish/heartbeat.js';
 import type { EndpointTable } from '../stream/endpoint-table.js';
 import type { StorageState } from './storage-probe.js';
 import type { ConfirmedPods } from './without-pod-addresses.js';
@@ -19,8 +19,6 @@ export interface ConfirmationOptions {
 
 /** How long a starting proxy that reaches no server waits for a heartbeat. */
 const START_MS = HEARTBEAT_MS + 3_000;
-/** Release 0.3 sends one every 15 seconds, and names no publication. */
-const START_MS_WITH_0_3 = 18_000;
 /** The share of the timeout after which the other servers are asked. */
 const LEADER_SHARE = 1 / 6;
 const MAX_DIGESTS = 256;
@@ -44,9 +42,6 @@ export class EndpointConfirmation {
   #clusterUnseenAt = performance.now();
   #updatedAt = performance.now();
   #firstReceivedAt = Infinity;
-  #startMs = START_MS;
-  /** Releases before 0.3 confirm nothing. */
-  #expectsConfirmations = true;
 
   constructor(private readonly options: ConfirmationOptions) {
     if (options.wasConfirmed) this.#pods = 'all';
@@ -67,17 +62,8 @@ export class EndpointConfirmation {
   }
 
   confirmed({ digest, ageMs }: Confirmation): void {
-    this.#expectsConfirmations = true;
     remember(this.#currentAt, digest, performance.now() - ageMs);
     this.#match(digest);
-  }
-
-  /** @param isNew It was written after this process had read the Secret for the first time. */
-  heard(heartbeat: Heartbeat | undefined, isNew: boolean): void {
-    this.#expectsConfirmations = heartbeat !== undefined || this.#currentAt.size > 0;
-    if (heartbeat === undefined) return;
-    if (heartbeat.digest === undefined) this.#startMs = START_MS_WITH_0_3;
-    if (isNew) this.confirmed({ digest: heartbeat.digest ?? this.#digest ?? '', ageMs: heartbeat.ageMs });
   }
 
   /** Call after each of the above, and as time passes. */
@@ -105,17 +91,16 @@ export class EndpointConfirmation {
     const table = endpoints();
     if (table !== undefined) {
       this.#comparedAt = now;
-      this.#expectsConfirmations = true;
       return table;
     }
-    return this.#expectsConfirmations ? this.#decideAlone(now) : 'all';
+    return this.#decideAlone(now);
   }
 
   /** While the cluster cannot change, no other Pod can get an address, so that time does not count. */
   #decideAlone(now: number): ConfirmedPods | undefined {
     const { timeoutMs, storage } = this.options;
     const pods = this.#confirmedAt > Math.max(this.#comparedAt, now - timeoutMs) ? 'all' : this.#pods;
-    if (pods === undefined) return now < this.#firstReceivedAt + this.#startMs ? undefined : 'none';
+    if (pods === undefined) return now < this.#firstReceivedAt + START_MS ? undefined : 'none';
     if (pods === 'none') return pods;
 
     const state = storage();

@@ -136,7 +136,6 @@ function identitiesIn({ ports, endpoints }: EndpointSlice): readonly FollowerIde
   }));
 }
 
-/** Pods without the port run an older version, which follows but cannot report. */
 function followersIn({ ports, endpoints }: EndpointSlice): readonly Follower[] {
   const port = ports?.[0]?.port;
   if (port === undefined) return [];

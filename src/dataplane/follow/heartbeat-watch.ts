@@ -4,8 +4,8 @@ import { type Heartbeat, heartbeatSecret, type HeartbeatSecret, parseHeartbeat }
 import type { PublishedSecrets } from './secret-source.js';
 
 export interface HeartbeatWatchOptions extends PublishedSecrets {
-  /** `isNew`: it is not what the first read found. */
-  readonly onHeartbeat: (heartbeat: Heartbeat | undefined, isNew: boolean) => void;
+  /** Not called for what the first read finds, which may be long past. */
+  readonly onHeartbeat: (heartbeat: Heartbeat) => void;
 }
 
 /** Follows the leader's heartbeat. */
@@ -31,10 +31,9 @@ export class HeartbeatWatch {
   /** A heartbeat that follows an older one counts from its arrival, because clocks differ. Any other may be long past. */
   #observe(heartbeat: Heartbeat | undefined): void {
     const isNew = this.#isRead;
-    if (isNew && (heartbeat === undefined || heartbeat.time === this.#written)) return;
     this.#isRead = true;
-    this.options.onHeartbeat(heartbeat, isNew);
-    if (heartbeat === undefined) return;
+    if (heartbeat === undefined || heartbeat.time === this.#written) return;
+    if (isNew) this.options.onHeartbeat(heartbeat);
     const { time } = heartbeat;
     this.seenAt = performance.now() - (time > (this.#written ?? Infinity) ? 0 : Math.max(0, Date.now() - time));
     this.#written = time;

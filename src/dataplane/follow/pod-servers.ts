@@ -16,7 +16,7 @@ export interface Server {
   readonly line: number;
   readonly name: string;
   readonly address: string;
-  /** Its key in an EndpointTable. Earlier releases do not name the Service, so its backend's namespace stands for it. */
+  /** Its key in an EndpointTable. If a stored output names no Service, its backend's namespace stands for it. */
   readonly owner: string;
 }
 

@@ -32,14 +32,11 @@ export class PublicationOrder {
     return comparePositions(newest.position, held.position) >= 0 || this.#hasTakenOver(newest) ? newest : undefined;
   }
 
-  /**
-   * Earlier releases number no terms, and lead again after a rollback. Terms also start lower if the Lease is lost
-   * after a leader whose clock was ahead.
-   */
+  /** Terms start lower if the Lease is lost after a leader whose clock was ahead. */
   #hasTakenOver(index: OccurrenceIndex): boolean {
     const rival = this.#rival;
     if (rival?.term !== termOf(index) || rival.term === this.#held?.position?.term) return false;
-    return index.position === undefined || rival.until - rival.since >= this.timeoutMs;
+    return rival.until - rival.since >= this.timeoutMs;
   }
 }
 

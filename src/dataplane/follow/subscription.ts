@@ -84,7 +84,7 @@ export class Subscription {
     this.#secrets = secrets;
     this.#order = order;
     this.#confirmation = confirmation;
-    this.#heartbeats = new HeartbeatWatch({ ...options, onHeartbeat: (...heard) => this.#onHeartbeat(...heard) });
+    this.#heartbeats = new HeartbeatWatch({ ...options, onHeartbeat: (heartbeat) => this.#onHeartbeat(heartbeat) });
     this.#timer = setInterval(() => this.#update(), Math.min(query.intervalMs, 1_000)).unref();
   }
 
@@ -101,7 +101,7 @@ export class Subscription {
     return this.follower.isForbidden || this.#apiWatch.lacksPermission;
   }
 
-  /** Undefined if none was ever seen. Servers before 0.3 do not show themselves. */
+  /** Undefined if none was ever seen. */
   get secondsSinceLeader(): number | undefined {
     const seenAt = Math.max(this.#heartbeats.seenAt, this.#leaderStreamedAt);
     return seenAt === -Infinity ? undefined : (performance.now() - seenAt) / 1000;
@@ -196,13 +196,11 @@ export class Subscription {
     this.#update();
   }
 
-  #onHeartbeat(heartbeat: Heartbeat | undefined, isNew: boolean): void {
-    const index = this.#stored;
-    if (isNew && index && (heartbeat?.digest ?? index.digest) === index.digest) this.#order.claimed(index);
-    this.#confirmation?.heard(heartbeat, isNew);
+  #onHeartbeat(heartbeat: Heartbeat): void {
+    if (this.#stored?.digest === heartbeat.digest) this.#order.claimed(this.#stored);
+    this.#confirmation?.confirmed(heartbeat);
     // A heartbeat can arrive late, so the stream knows better.
-    if (isNew && heartbeat?.digest !== undefined && !this.#hasLeader)
-      this.#withdrawals.confirmed({ digest: heartbeat.digest, ageMs: heartbeat.ageMs });
+    if (!this.#hasLeader) this.#withdrawals.confirmed(heartbeat);
     this.#update();
   }
 

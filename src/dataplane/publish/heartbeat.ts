@@ -9,8 +9,6 @@ import type { SecretPublisherOptions } from './secret-publisher.js';
 export const HEARTBEAT_MS = 5_000;
 /** A leader that cannot vouch for its publication looks this often, so that the proxies learn at once when it can. */
 const RECHECK_MS = 200;
-/** Followers of 0.4 do not read the age, so a publication that is further behind is not named. */
-const MAX_AGE_MS = 60_000;
 
 /** A leader's word that a publication had the cluster's endpoints this long ago. */
 export interface Confirmation {
@@ -18,13 +16,10 @@ export interface Confirmation {
   readonly ageMs: number;
 }
 
-export interface Heartbeat {
+/** The digest is empty unless the leader can vouch for a publication. */
+export interface Heartbeat extends Confirmation {
   /** By the leader's clock. */
   readonly time: number;
-  /** Of the publication, if it has the current endpoints, and otherwise empty. Release 0.3 does not write it. */
-  readonly digest: string | undefined;
-  /** As in a Confirmation. Releases up to 0.4 do not write it. */
-  readonly ageMs: number;
 }
 
 export interface HeartbeatSecret {
@@ -33,10 +28,11 @@ export interface HeartbeatSecret {
 
 export function parseHeartbeat(secret: HeartbeatSecret | undefined): Heartbeat | undefined {
   const decode = (value: string): string => Buffer.from(value, 'base64').toString();
+  // A heartbeat that release 0.3 stored has only the time.
   const { time = '', digest, ageMs = '' } = secret?.data ?? {};
   const written = Date.parse(decode(time));
   if (Number.isNaN(written)) return undefined;
-  return { time: written, digest: digest && decode(digest), ageMs: Number(decode(ageMs)) || 0 };
+  return { time: written, digest: decode(digest ?? ''), ageMs: Number(decode(ageMs)) || 0 };
 }
 
 export function heartbeatSecret(secret: string): string {
@@ -57,8 +53,7 @@ export function sendHeartbeats(
   const logged = new LogDeduplicator();
   let sent = { digest: '', at: -Infinity };
   const sync = async (): Promise<number> => {
-    const { digest: stored = '', ageMs = 0 } = confirmation() ?? {};
-    const digest = ageMs < MAX_AGE_MS ? stored : '';
+    const { digest = '', ageMs = 0 } = confirmation() ?? {};
     if (digest + sent.digest === '' && performance.now() < sent.at + HEARTBEAT_MS) return RECHECK_MS;
     const fields = {
       time: Buffer.from(new Date().toISOString()),

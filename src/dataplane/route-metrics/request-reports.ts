@@ -23,7 +23,7 @@ export function parseReport(message: string): RequestReport | undefined {
   const match = REQUEST_REPORT.exec(message);
   if (match === null) return undefined;
   const [, backend = '', status, totalMs, steps = '', termination = '', server = '', site = ''] = match;
-  // HAProxy logs -1 for a step that did not complete. Templates of release 0.5 log no steps.
+  // HAProxy logs -1 for a step that did not complete. A stored copy of the templates of 0.5 logs no steps.
   const [request = -1, queue = -1, connect = -1, response = -1] = steps === '' ? [] : steps.split(',').map(Number);
   const total = Number(totalMs);
   const isFromApplication = response >= 0;

@@ -64,8 +64,7 @@ async function withRuntimeChanges(
     const lastLine = Number(numbers[crtLists.size]);
     crtLists.set(name, { text, entries: renumber(name, entries, listing), lastLine });
   }
-  // The checkpoints of 0.4 and earlier end before this number.
-  const spareSockets = Number(numbers[crtLists.size] ?? state.spareSockets);
+  const spareSockets = Number(numbers[crtLists.size]);
   state = { ...state, crtLists, spareSockets };
   if (state.features.dynamicBackends && state.config.allowsDynamicBackends)
     state = withLeftoverBackends(state, await worker.show('backend', '', signal));

@@ -119,14 +119,10 @@ export async function portStateOf(install: Install, pod: Pod): Promise<PortState
   }
 }
 
-/** A Pod of release 0.3 or earlier answers in the format of the API server, without facts. */
 export async function healthOf<Facts>(install: Install, pod: Pod): Promise<Health<Facts> | undefined> {
   const text = await askPod(install, pod, '/readyz?verbose&output=json');
   if (text === undefined) return undefined;
-  const lines = [...text.matchAll(/^\[([+-])\](\S+) \w+(?:: (.*))?$/gm)];
-  const { checks, facts } = text.startsWith('{')
-    ? (JSON.parse(text) as HealthDocument<Facts>)
-    : { checks: lines.map(([, sign, name = '', note]) => ({ name, passes: sign === '+', note })), facts: undefined };
+  const { checks, facts } = JSON.parse(text) as HealthDocument<Facts>;
   return { checks: new Map(checks.map((check) => [check.name, check])), facts };
 }
 

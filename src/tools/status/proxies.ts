@@ -121,8 +121,7 @@ async function inspect(
   const { checks, facts } = (await healthOf<FollowerFacts>(install, pod)) ?? {};
   const isCurrent = runsOneOf(report, digests);
   const gauges = checks && (await gaugesOf(install, pod));
-  const isOldAndStale = facts === undefined && gauges?.isSet('rendergate_proxy_stale') === true;
-  const reported = (isOldAndStale ? checks?.get('configuration')?.note : facts?.problem) ?? report?.problem;
+  const reported = facts?.problem ?? report?.problem;
   const cause = reported ?? (isCurrent === false ? 'HAProxy has not loaded the published configuration' : undefined);
   const state = cause !== undefined ? 'stale' : isCurrent ? 'current' : 'unknown';
   if (ready && state === 'unknown' && install.gaps.size === 0) install.gaps.add(`Pod ${name} sent no valid report`);

@@ -79,7 +79,7 @@ async function progressOf(install: Install): Promise<Progress> {
 /** A server cannot know that its watch is behind. */
 async function lagOf(install: Install, { name, newest }: ServerStatus): Promise<readonly Problem[]> {
   if (newest === undefined) {
-    install.gaps.add(`Pod ${name} does not say which configuration it serves; it may be of an earlier release`);
+    install.gaps.add(`Pod ${name} does not say which configuration it serves`);
     return [];
   }
   const stored = await storedRevision(install, newest);

@@ -6,8 +6,8 @@ afterEach(() => void jest.useRealTimers());
 
 const TABLE = new Map();
 
-/** A proxy that has read the publication "old", and a heartbeat from before its start. */
-function proxy(wasConfirmed, first = { time: 0, digest: 'old', ageMs: 0 }) {
+/** A proxy that has read the publication "old". */
+function proxy(wasConfirmed) {
   const world = { storage: 'working', table: undefined, changes: [] };
   const confirmation = new EndpointConfirmation({
     wasConfirmed,
@@ -17,8 +17,7 @@ function proxy(wasConfirmed, first = { time: 0, digest: 'old', ageMs: 0 }) {
     log: { info() {}, warn() {} },
   });
   confirmation.received('old');
-  confirmation.heard(first ?? undefined, false);
-  const beat = (digest, ageMs = 0) => confirmation.heard({ time: Date.now(), digest, ageMs }, true);
+  const beat = (digest, ageMs = 0) => confirmation.confirmed({ digest, ageMs });
   const pass = (seconds, eachSecond) => {
     for (let second = 0; second < seconds; second++) {
       jest.advanceTimersByTime(1_000);
@@ -32,7 +31,7 @@ function proxy(wasConfirmed, first = { time: 0, digest: 'old', ageMs: 0 }) {
 }
 
 describe('a starting proxy', () => {
-  it('does not believe a heartbeat from before its start, and starts without a leader', () => {
+  it('waits for one heartbeat, and then starts without a leader', () => {
     const { changes, pass } = proxy(false);
     pass(7);
     expect(changes).toEqual([]);
@@ -53,15 +52,6 @@ describe('a starting proxy', () => {
     expect(changes).toEqual([]);
     pass(1, () => confirmation.received('new'));
     expect(changes).toEqual(['all']);
-  });
-
-  it('waits for a leader of release 0.3, and expects no heartbeat of earlier ones', () => {
-    const { changes, beat, pass } = proxy(false, { time: 0, digest: undefined });
-    pass(16, (second) => second === 15 && beat(undefined));
-    expect(changes).toEqual(['all']);
-    const earlier = proxy(false, null);
-    earlier.pass(600);
-    expect(earlier.changes).toEqual(['all']);
   });
 });
 

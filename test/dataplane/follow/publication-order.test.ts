@@ -44,8 +44,9 @@ it('follows a lower term that is the only one for the whole timeout', () => {
   expect(order.choose([at(3, 1)])).toEqual(at(3, 1));
 });
 
-it('follows a leader of an earlier release at once, unless a later one is connected', () => {
-  order.claimed(OF_0_4);
-  expect(order.choose([HELD, OF_0_4])).toBe(HELD);
-  expect(order.choose([OF_0_4])).toBe(OF_0_4);
+it('starts from a stored index without a position, and leaves it for any other', () => {
+  const starting = new PublicationOrder(60_000);
+  expect(starting.choose([OF_0_4])).toBe(OF_0_4);
+  starting.received(OF_0_4);
+  expect(starting.choose([OF_0_4, HELD])).toBe(HELD);
 });

@@ -29,10 +29,7 @@ it('confirms nothing until the leader has published, and then does so at once', 
   await sending;
 });
 
-it.each([
-  [20_000, 'stored'],
-  [60_000, ''],
-])('says that the Secrets are %d ms behind, and then confirms "%s"', async (ageMs, digest) => {
+it.each([20_000, 60_000])('says that the Secrets are %d ms behind', async (ageMs) => {
   const term = new AbortController();
   const client = { json: jest.fn(async () => term.abort()) };
   await sendHeartbeats(
@@ -40,5 +37,5 @@ it.each([
     () => ({ digest: 'stored', ageMs }),
     term.signal,
   );
-  expect(parseHeartbeat(client.json.mock.calls[0][0].body)).toMatchObject({ digest, ageMs });
+  expect(parseHeartbeat(client.json.mock.calls[0][0].body)).toMatchObject({ digest: 'stored', ageMs });
 });

@@ -38,7 +38,7 @@ export class FakeInstall {
   methods = new Set();
   kubeconfig = join(makeScratch().path, 'kubeconfig');
   digest = '';
-  /** False for a server of release 0.3. */
+  /** False for a server without `--route-reports`. */
   hasReports = true;
   reports: StoredObject[] = [];
   #quarantine: unknown;

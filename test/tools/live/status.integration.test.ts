@@ -18,6 +18,7 @@ let install;
 const status = (...args) => rendergate(['status', '--kubeconfig', install.kubeconfig, ...args]);
 const report = async () => JSON.parse((await status('-o', 'json')).stdout);
 const says = (name, path, text) => install.answers.set(`${OWN}/pods/${name}:8081/proxy/${path}`, text);
+const healthy = (names, facts) => JSON.stringify({ checks: names.map((name) => ({ name, passes: true })), facts });
 
 async function publish(objects) {
   await install.publish([objects]);
@@ -30,10 +31,10 @@ beforeEach(async () => {
   install.answers.set(`${OWN}/pods?server`, { items: [pod('server-a'), pod('server-b')] });
   install.answers.set(`${OWN}/pods?haproxy`, { items: [pod('proxy')] });
   install.answers.set(LEASE, { spec: { holderIdentity: 'server-b_1234abcd' } });
-  says('proxy', 'readyz', '[+]configuration ok: occurrence-1 (0123)\n');
+  says('proxy', 'readyz', healthy(['configuration'], { isForbidden: false }));
   says('proxy', 'metrics', '\nrendergate_proxy_stale 0\n');
   for (const name of ['server-a', 'server-b']) {
-    says(name, 'readyz', '[+]render-config ok: generation 3\n[+]sources ok\n');
+    says(name, 'readyz', healthy(['render-config', 'sources'], { configuration: 'generation 3' }));
     says(name, 'metrics', '\nrendergate_config_rejected 0\n');
   }
 });
