@@ -152,13 +152,11 @@ test.each([true, false])('both Services share a rate limit (profiles: %s)', asyn
   expect(found).toEqual([expect.stringMatching(/^next-/), expect.stringMatching(/^main-/), 429, 429]);
 });
 
-describe.each([true, false])('with canaryBackends %s', (canaryBackends) => {
-  const settings = { canaryBackends };
-
+describe('the choice of a canary', () => {
   test('the weight and the endpoints change while a reload is pending', async () => {
-    await site.deploy(await version({ canary: { 'canary-weight': '0' }, settings }));
+    await site.deploy(await version({ canary: { 'canary-weight': '0' } }));
     const others = [toPath('other', '/other', 'main', { 'timeout-server': '9s' })];
-    expect(await site.publish(await version({ canary: ALL, next: [NEXT[1]], others, settings }))).toBe(true);
+    expect(await site.publish(await version({ canary: ALL, next: [NEXT[1]], others }))).toBe(true);
     expect(await answers()).toEqual(['next-2']);
   });
 
@@ -176,7 +174,7 @@ describe.each([true, false])('with canaryBackends %s', (canaryBackends) => {
       copy('two-api', 3, 'main', 'api-next', byHeader('X-Api')),
       copy('late', 4, 'main', 'next', byHeader('X-Late')),
     ];
-    await site.deploy(await version({ pods: [MAIN[0]], next: [NEXT[0]], others, settings }));
+    await site.deploy(await version({ pods: [MAIN[0]], next: [NEXT[0]], others }));
     const onBothPaths = async (header) => {
       const request = { host: 'two.test', headers: { [header]: 'always' } };
       return [(await ask(request)).answer, (await ask({ ...request, path: '/api' })).answer];
@@ -188,7 +186,7 @@ describe.each([true, false])('with canaryBackends %s', (canaryBackends) => {
 
   test('the header decides before the cookie, also among long headers', async () => {
     const selection = { 'canary-by-header': 'User-Agent', 'canary-by-header-pattern': '(?i)(iphone|android) \\d+$' };
-    await site.deploy(await version({ canary: { ...ALL, ...selection, 'canary-by-cookie': 'beta' }, settings }));
+    await site.deploy(await version({ canary: { ...ALL, ...selection, 'canary-by-cookie': 'beta' } }));
     const side = async (agent, cookie) =>
       (await ask({ headers: { 'x-other': 'cookie: beta=never;', 'user-agent': agent, cookie } })).answer.slice(0, 4);
     const padding = 'a b; '.repeat(600);

@@ -79,23 +79,6 @@ describe('endpoints', () => {
       expect(serversByBackend(await cluster.file('haproxy.cfg')).map(({ length }) => length)).toEqual([2500, 2500]);
     });
   });
-
-  it('of a canary without a backend share the limit', async () => {
-    const canary = ingress('a', 'canary', onHost([['Prefix', '/', 'next']]), { canary: 'true', 'canary-weight': '10' });
-    await withCheckedCluster(
-      [ingressClass, ingress('a', 'web', ROOT), canary],
-      async (cluster) => {
-        await cluster.store(
-          ...['web', 'next'].flatMap((name) => serviceWithEndpoints('a', name, 4000, { ipv6: true })),
-        );
-        const [servers = []] = serversByBackend(await cluster.file('haproxy.cfg'));
-        expect([servers.length, servers.filter((line) => line.includes('canary-')).length]).toEqual([5000, 2500]);
-        await cluster.store(...serviceWithEndpoints('a', 'next', 20_000, { ipv6: true }));
-        expect(await cluster.file('canary.map')).toMatch(/\/servers 5000$/m);
-      },
-      { canaryBackends: false },
-    );
-  });
 });
 
 describe('an Ingress stays served', () => {
@@ -170,24 +153,14 @@ describe('an Ingress stays served', () => {
     });
   });
 
-  it('when a canary without a backend would add a rule for each of its 4,000 long paths', async () => {
-    const canary = ingress('a', 'canary', onHost([['Prefix', '/1', 'next']]), {
-      canary: 'true',
-      'canary-weight': '10',
+  it("when a canary's backend would repeat more of its rules than fit", async () => {
+    const ranges = times(15_000, (index) => `10.${100 + (index >> 7)}.${100 + (index % 128)}.0/24`).join();
+    const canary = ingress('a', 'canary', onHost([['Prefix', '/', 'next']]), { canary: 'true', 'canary-weight': '10' });
+    await withCheckedCluster([ingressClass, ...service('a', 'web', 8000)], async (cluster) => {
+      await cluster.admit(ingress('a', 'web', ROOT, { 'allow-source-range': ranges }));
+      expect(await cluster.admit(canary)).toContain('their canaries get no requests');
+      expect(serversByBackend(await cluster.file('haproxy.cfg'))).toEqual([['  server 127.0.0.1:8000 127.0.0.1:8000']]);
     });
-    await withCheckedCluster(
-      [ingressClass, ...service('a', 'web', 8000)],
-      async (cluster) => {
-        // Each dot is escaped in the rule.
-        const paths = times(4000, (index): Path => ['Prefix', `/${index}${'.'.repeat(100)}x`, 'web']);
-        await cluster.admit(ingress('a', 'web', onHost([['Prefix', '/1', 'web'], ...paths])));
-        expect(await cluster.admit(canary)).toContain('their canaries get no requests');
-        expect(serversByBackend(await cluster.file('haproxy.cfg'))).toEqual([
-          ['  server 127.0.0.1:8000 127.0.0.1:8000'],
-        ]);
-      },
-      { canaryBackends: false },
-    );
   });
 
   it('when an older Ingress with a long name takes most of its paths', async () => {

@@ -49,21 +49,15 @@ export function connectAddressOf({ address, resolvePrefer }: Server): string {
 }
 
 /** Makes the server's present address the request's destination. The backend needs the `destinationAcls`. */
-export function destinationRules(
-  { lua }: ExtraContext,
-  ruleSet: 'http-request' | 'tcp-request content',
-  server: Server,
-  condition = text``,
-): SafeText {
-  const rule = text([ruleSet]);
+export function destinationRules({ lua }: ExtraContext, server: Server): SafeText {
   const host = externalHostOf(server) ?? '';
   const lookUp = lua
-    ? text`  ${rule} set-dst lua.server_address(${server.address})${condition}\n`
-    : text`  ${rule} unset-var(txn.destination)
-  ${rule} do-resolve(txn.destination,cluster,${server.resolvePrefer ?? ''}) str(${host})${condition}
-  ${rule} set-dst var(txn.destination)\n`;
-  return text`  ${rule} set-dst ipv4(${UNREACHABLE})${condition}
-${lookUp}  ${rule} set-dst ipv4(${UNREACHABLE}) if ${isRefused(server)}\n`;
+    ? text`  tcp-request content set-dst lua.server_address(${server.address})\n`
+    : text`  tcp-request content unset-var(txn.destination)
+  tcp-request content do-resolve(txn.destination,cluster,${server.resolvePrefer ?? ''}) str(${host})
+  tcp-request content set-dst var(txn.destination)\n`;
+  return text`  tcp-request content set-dst ipv4(${UNREACHABLE})
+${lookUp}  tcp-request content set-dst ipv4(${UNREACHABLE}) if ${isRefused(server)}\n`;
 }
 
 /** A condition on the request's destination. */

@@ -76,7 +76,7 @@ export interface Policy {
   /** An access rule cannot be enforced. Every request gets a 403, and only `balance` and `timeouts` apply. */
   blocked?: boolean | undefined;
   responseHeaders?: HeaderChange[] | undefined;
-  /** The paths that lead to the backend, in the frontend's order. Canaries and rewrites refer to them by index. */
+  /** The paths that lead to the backend, in the frontend's order. Rewrites refer to them by index. */
   paths?: PathPattern[] | undefined;
   requestHeaders?: HeaderChange[] | undefined;
   /** The request headers that authentication sets, in lower case. No client's value for them may have an effect. */

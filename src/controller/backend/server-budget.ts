@@ -66,7 +66,7 @@ function fairShare(lists: Server[][], total: number): number {
  * The servers with the lowest hashes, in their given order. One more or one fewer endpoint replaces at most one of them,
  * and unlike the lowest addresses, they are not all on the same nodes.
  */
-export function stableSubset<T extends { address: string }>(servers: T[], count: number): T[] {
+function stableSubset<T extends { address: string }>(servers: T[], count: number): T[] {
   if (servers.length <= count) return servers;
   const hashed = servers.map((server) => ({ server, hash: hashOf(server.address) }));
   const chosen = new Set(sortBy(hashed, ({ hash }) => hash).slice(0, count));

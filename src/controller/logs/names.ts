@@ -49,7 +49,7 @@ function ofIngress(instance: Instance): Named[] {
   const plan = ingressPlanOf(instance);
   if (!plan) return [];
   const { namespace } = instance.renderSubject;
-  const withCanary = instance.extraContext.canaryBackends && hasCanary(instance, plan);
+  const withCanary = hasCanary(instance, plan);
   const backends = plan.backends.flatMap((main, index) => [
     { ...main, isCanary: false },
     ...(withCanary ? canaryServices(instance, plan, index) : []).map((canary) => ({ ...canary, isCanary: true })),

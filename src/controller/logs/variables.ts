@@ -45,7 +45,6 @@ export function objectName(key: keyof typeof NAME_LENGTHS, backend = 'be_name'):
   return plain(`${backend},map_str(log-names.map),field(${position},/),bytes(0,${length})`, length);
 }
 
-// The server of a canary has a prefix.
 export const endpoint = (): Variable => plain('srv_name,field(-1,_),json,bytes(0,260)', 260);
 export const host = (): Variable => clientText('var(txn.host),field(-1,@)', 253);
 export const method = (): Variable => clientText('capture.req.method,bytes(0,20)', 40);

@@ -18,7 +18,7 @@ const PROXY_HEADER_NAMES = ['x-scheme', 'x-original-forwarded-for', 'x-original-
 
 /** A header that the policy reads by name stays in that one spelling, until the rule that changes it. */
 export function backendRemovals(policy: Policy, extraContext: ExtraContext): Removal[] {
-  const { externalAuth, furtherAuth = [], requestHeaders = [], canaries = [], sessionCookie, headerNames } = policy;
+  const { externalAuth, furtherAuth = [], requestHeaders = [], sessionCookie, headerNames } = policy;
   const checks = [...(externalAuth ? [externalAuth] : []), ...furtherAuth.map(({ check }) => check)];
   const changed = replacedBy([...furtherAuth.flatMap((one) => one.requestHeaders), ...requestHeaders]);
   const copied = [...(policy.verifiedHeaders ?? []), ...furtherAuth.flatMap(({ check }) => check.copiedHeaders)];
@@ -31,7 +31,6 @@ export function backendRemovals(policy: Policy, extraContext: ExtraContext): Rem
   const own = policy.proxyHeaders ? PROXY_HEADER_NAMES : [];
   const inputs = [
     ...(changed.length > 0 ? headersIn(policy) : []),
-    ...canaries.flatMap(({ header }) => header?.name ?? []),
     ...(sessionCookie?.token?.isHeader ? [sessionCookie.name] : []),
   ].filter((name) => !isCopied(name));
   // The rules of a check replace only the spelling in `copied`.

@@ -11,7 +11,7 @@ export interface Snippets extends FeatureSnippets {
   'backend-rules': RuleContext & { policy: Policy };
   'backend-status': { status: 403 | 500; isGrpc?: true | undefined };
   'backend-grpc-status': { code: number; message: string; condition?: LogFormat };
-  'backend-destination': { upstreams: Upstream[] };
+  'backend-destination': Upstream;
   'backend-servers': Upstream;
   'connection-share': { namespace: LogFormat; isHttp?: boolean };
   'backend-sections': undefined;

@@ -28,7 +28,6 @@ const OTHERS = {
   requestId: { enabled: true },
   responseHeaders: { set: { 'X-Cluster': 'test' } },
   destinations: { requireGrants: true, routeExternalNames: true, deniedNetworks: ['198.18.0.0/15'] },
-  canaryBackends: false,
   accessLog: { format: 'ingress-nginx', omitQuery: true },
 };
 

@@ -31,8 +31,6 @@ const ANNOTATIONS = {
 export interface ErrorPages {
   /** The statuses of the server's responses that are replaced. */
   codes: number[];
-  /** A backend without servers gets the page for 503 too. */
-  coversNoServers: boolean;
   /** The namespace and the object also select the backend that has the pages. */
   route: RouteNames;
 }

@@ -13,12 +13,12 @@ function snippetTarget({ fixedResponses }: Policy, relocates: boolean): Rule[] {
   return [{ request: text`set-pathq %[${target}] if { ${target} -m found }` }];
 }
 
-/** Finds the path by which a request came. Rewrites and canaries need it. */
+/** Finds the path by which a request came. Rewrites need it. */
 export const MATCHED_PATH = {
   rules(policy) {
-    const { paths, canaries } = policy;
+    const { paths } = policy;
     const rules = snippetTarget(policy, true);
-    if (paths?.length) rules.push({ snippet: 'backend-paths', args: { paths }, isSeparate: Boolean(canaries?.length) });
+    if (paths?.length) rules.push({ snippet: 'backend-paths', args: { paths } });
     return rules;
   },
   isAccessNeutral: true,
@@ -43,11 +43,10 @@ export const REWRITES = {
   origin: 'rewrite-target, path-rewrite, URLRewrite',
   reason: 'rewrite',
   rules(policy) {
-    const { rewrites = [], canaries } = policy;
-    const isSeparate = Boolean(canaries?.length);
+    const { rewrites = [] } = policy;
     // In NGINX, `break` skips rewrite-target.
     return [
-      ...rewrites.map((args): Rule => ({ snippet: 'backend-rewrite', args, isSeparate })),
+      ...rewrites.map((args): Rule => ({ snippet: 'backend-rewrite', args })),
       ...snippetTarget(policy, false),
     ];
   },

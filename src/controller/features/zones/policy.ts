@@ -72,10 +72,9 @@ function asksForHints({ resources }: Instance, { metadata, spec }: Service): boo
 
 /** The setting that chooses the server. It has to give the same result in every zone, or to see every request. */
 function rivalOf(policy: Policy, lines: string): string | undefined {
-  const { sessionCookie, followedCookie, hashKey, canaries = [], endpoints } = policy;
+  const { sessionCookie, followedCookie, hashKey, endpoints } = policy;
   if (sessionCookie ?? followedCookie) return 'session affinity';
   if (hashKey) return 'upstream-hash-by';
-  if (canaries.length > 0) return 'a canary without a backend of its own';
   if (endpoints?.maxConnections) return 'endpoint-max-connections';
   if (endpoints?.slowStart) return 'slow-start';
   return CHOOSES_SERVER.test(lines) ? 'the load-balancing algorithm' : undefined;

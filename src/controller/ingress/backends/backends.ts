@@ -16,7 +16,6 @@ import { addToPolicy, objectPolicyOf } from '../../policy/from-features.js';
 import type { BackendDraft } from './draft.js';
 import { canaryBackends } from '../canary/backends.js';
 import { canaryLimit } from '../canary/limit.js';
-import { joinedCanaries } from '../canary/servers.js';
 import { canariesOf, hasCanary } from '../canary/canary.js';
 import { ingressPlanOf } from '../claims.js';
 import { clientAuthRules } from '../tls/client-auth.js';
@@ -72,7 +71,7 @@ function backendsOf(
   return backends.flatMap((one, index) => {
     if (index === implicit)
       return { name: one.name, policy: one.policy.blocked ? one.policy : { ...one.policy, isUnrouted: true } };
-    const canaries = instance.extraContext.canaryBackends ? drafts[index]?.canaries : undefined;
+    const canaries = drafts[index]?.canaries;
     return canaries?.length ? [one, ...canaryBackends(instance, one, canaries)] : one;
   });
 }
@@ -111,10 +110,8 @@ function draftsOf(
       : sharedBalancing(instance, annotated, ref, plan.rank);
     const { upstream, marker } = upstreamOrDefault(budget.reader(), ref, settings, solver ? undefined : fallback);
     const candidates = withCanary || usesCaptures(settings) ? routesTo(instance, plan, index) : [];
-    const found = withCanary ? withinLimit(ref, canariesOf(budget.reader(), plan, ref, candidates, settings)) : [];
-    const joins = found.length > 0 && !instance.extraContext.canaryBackends;
-    const canaries = joins ? joinedCanaries(found, upstream.servers) : found;
-    const routes = joins || usesCaptures(settings) ? candidates : [];
+    const canaries = withCanary ? withinLimit(ref, canariesOf(budget.reader(), plan, ref, candidates, settings)) : [];
+    const routes = usesCaptures(settings) ? candidates : [];
     for (const one of [{ upstream }, marker, ...canaries]) if (one) budget.add(one.upstream);
     const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps, errorPages };
     return { name, settings, solver, upstream, marker, followedCookie, canaries, routes, ...rules };

@@ -67,8 +67,5 @@ function isSentByProxy(code: number, settings: Settings): boolean {
 export function errorPagesOf(instance: Instance, draft: BackendDraft): ErrorPages | undefined {
   const { customHttpErrors: codes } = draft.settings;
   if (!codes || !draft.errorPages) return undefined;
-  // The servers of a canary without a backend have the weight 0, so HAProxy does not count them.
-  const hasCanaryServers = draft.canaries.length > 0 && !instance.extraContext.canaryBackends;
-  const coversNoServers = codes.includes(503) && !hasCanaryServers;
-  return { codes, coversNoServers, route: routeNamesOf(instance, draft) };
+  return { codes, route: routeNamesOf(instance, draft) };
 }

@@ -6,7 +6,6 @@ import type { Backend, Policy } from '../../backend/model.js';
 import type { BackendWriter } from '../../backend/writer.js';
 import { rejectAccessRule, warn } from '../../common/instance.js';
 import { largest } from '../../common/search.js';
-import { usesCaptures } from '../../features/rewrites/policy.js';
 import type { BackendDraft } from './draft.js';
 import { rejectMessageRules } from './messages.js';
 import type { IngressInstance, IngressPlan } from '../types.js';
@@ -72,7 +71,7 @@ function withoutCanaries(instance: IngressInstance, draft: BackendDraft): Backen
     'LimitExceeded',
     `the rules for the paths to ${service} are too large, so their canaries get no requests`,
   );
-  return { ...draft, canaries: [], routes: usesCaptures(draft.settings) ? draft.routes : [] };
+  return { ...draft, canaries: [] };
 }
 
 function redirectingAll(instance: IngressInstance, drafts: BackendDraft[]): BackendDraft[] {

@@ -5,7 +5,6 @@ import { idleTimeout } from '../../features/timeouts/annotations.js';
 import { addToPolicy, backendPolicyOf } from '../../policy/from-features.js';
 import { formatVariables } from '../../values/variables.js';
 import type { BackendDraft } from './draft.js';
-import { canaryPolicy } from '../canary/servers.js';
 import { ingressPlanOf } from '../claims.js';
 import { fallbackOf } from './default-backend.js';
 import { errorPagesOf } from './error-pages.js';
@@ -19,9 +18,7 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft): Policy
   if (settings.blocked) return { balance, timeouts, blocked: true };
 
   const format = (parts: string[]): LogFormat => formatVariables(parts, instance.renderSubject, upstream.target);
-  const canaries = instance.extraContext.canaryBackends ? [] : draft.canaries.map(canaryPolicy);
-  // They refer to the routes by index.
-  const routes = canaries.length > 0 ? draft.routes : withoutHosts(draft.routes);
+  const routes = withoutHosts(draft.routes);
   const ofFeatures = backendPolicyOf(settings, {
     instance,
     name,
@@ -39,7 +36,6 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft): Policy
     errorPages: errorPagesOf(instance, draft),
     followedCookie: draft.followedCookie,
     paths: routes,
-    canaries,
   });
 }
 

@@ -30,7 +30,7 @@ export function canaryKey(rank: Rank): string {
 export function canaryFields(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
   const ref = plan.backends[backend];
   const claim = ref && canaryClaim(reader, plan.rank, key, ref);
-  if (!claim || !ref || !reader.extraContext.canaryBackends) return '';
+  if (!claim || !ref) return '';
   const cookie = sessionCookieName(reader, plan, ref);
   return ['', canaryBackendName(ref.name, claim.backend), canaryKey(claim.rank), ...(cookie ? [cookie] : [])].join('|');
 }

@@ -1,5 +1,5 @@
 // A canary Ingress takes some of the requests for routes of a main Ingress. It only publishes claims. The main Ingress
-// writes its servers, as canary-backends.ts or canary-servers.ts describes.
+// writes its backends, as backends.ts describes.
 import { fail } from 'rendergate';
 import { annotationField, type Settings } from '../../annotations/table.js';
 import { serversOf } from '../../backend/servers.js';
@@ -15,7 +15,6 @@ import { requiredSettings } from './access.js';
 import { canaryBackendName } from './backends.js';
 import { canaryClaim, claimRoute, isSameServicePort } from './claims.js';
 import { selectionEntries } from './selection.js';
-import { serverEntries } from './servers.js';
 import { defaultServiceOf, routeKey } from '../claims.js';
 import { defaultHosts } from '../paths/route-patterns.js';
 import { pathTypeOf } from '../traffic.js';
@@ -38,6 +37,11 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     });
   }
   if (settings.blocked) return;
+  if (!instance.extraContext.canaryBackends) {
+    fail(annotationField(instance, 'canary'), 'would get no requests, because extraContext.canaryBackends is off', {
+      fix: "ask the operator to set it to true, and to call snippet('frontend-canary') in an own haproxy.cfg",
+    });
+  }
   const {
     canaryHeader: header = null,
     canaryHeaderValue: value = null,
@@ -78,7 +82,7 @@ export function hasCanary({ shared, renderSubject }: IngressInstance, { hosts }:
 }
 
 /**
- * The canaries of a backend, each with its servers and the indexes of its routes.
+ * The canaries of a backend, each with its servers.
  * @param settings Those of the main Ingress.
  */
 export function canariesOf(
@@ -88,19 +92,19 @@ export function canariesOf(
   routes: { key: string }[],
   settings: Settings,
 ): ServedCanary[] {
-  const canaries = new Map<string, CanaryClaim & { routes: number[] }>();
+  const canaries = new Map<string, CanaryClaim>();
   const refused: CanaryClaim[] = [];
-  routes.forEach(({ key }, index) => {
+  for (const { key } of routes) {
     const canary = canaryClaim(instance, rank, key, main);
-    if (!canary) return;
+    if (!canary) continue;
     if (canary.access.some((setting) => !(setting in settings))) {
       refused.push(canary);
       const message = `the canary ${ownerOf(canary.rank)} gets no requests: it has an access rule that this Ingress lacks`;
-      return warn(instance, 'CanarySettingIgnored', message);
+      warn(instance, 'CanarySettingIgnored', message);
+      continue;
     }
-    const { name } = canary.backend;
-    canaries.set(name, { ...canary, routes: [...(canaries.get(name)?.routes ?? []), index] });
-  });
+    canaries.set(canary.backend.name, canary);
+  }
   const served = [...canaries.values()].filter((canary) => !sharesBackend(instance, main, canary, refused));
   return served.map((canary) => {
     // The canary reports the problems of its Service itself.
@@ -116,7 +120,6 @@ function sharesBackend(
   canary: CanaryClaim,
   refused: CanaryClaim[],
 ): boolean {
-  if (!instance.extraContext.canaryBackends) return false;
   const other = refused.find(({ backend }) => isSameServicePort(backend, canary.backend));
   if (!other) return false;
   const cause = `${ownerOf(other.rank)} has the same Service, and an access rule that this Ingress lacks`;
@@ -150,13 +153,12 @@ export function canaryEntries(instance: IngressInstance): MapEntry[] {
   for (const main of joined) warnAboutOwnSettings(instance, parseRank(main).name);
   const event: IngressInstance['event'] = (type, reason, message, options) =>
     instance.event(type, reason, message.replace('get a 503', 'go to the main Service'), options);
-  // This also reports the problems of the Services.
-  const found = plan.backends.map((backend) => {
+  // The main Ingress writes the servers. This only reports the problems of the Services.
+  for (const backend of plan.backends) {
     const target = resolvedTargetOf(instance, backend, backend.serviceUpstream);
-    return { backend, servers: serversOf({ ...instance, event }, target, backend.serviceUpstream) };
-  });
-  if (instance.extraContext.canaryBackends) return selectionEntries(plan);
-  return found.flatMap(({ backend, servers }) => serverEntries(backend, plan.threshold, servers));
+    serversOf({ ...instance, event }, target, backend.serviceUpstream);
+  }
+  return selectionEntries(plan);
 }
 
 function backendsByRoute(plan: IngressPlan): Map<string, BackendRef | undefined> {
@@ -186,7 +188,7 @@ function declareCanary(
     path: path || '/',
     pathType: path ? pathTypeOf({ exact: Boolean(exact), path }) : 'default',
     service: serviceTitle(targetOf(instance, backend)),
-    backend: instance.extraContext.canaryBackends ? canaryBackendName(main.name, backend) : undefined,
+    backend: canaryBackendName(main.name, backend),
     when: when.filter(Boolean).join(', '),
   });
 }

@@ -2,8 +2,7 @@ import type { Upstream } from '../../backend/model.js';
 import type { Rank } from '../../common/cells.js';
 import type { CanaryBackend, CanaryClaim } from '../types.js';
 
-/** `routes` are indexes in the routes of the main backend. */
-export type ServedCanary = CanaryClaim & { routes: number[]; upstream: Upstream };
+export type ServedCanary = CanaryClaim & { upstream: Upstream };
 
 export interface CanaryPlan {
   backends: CanaryBackend[];
