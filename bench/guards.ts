@@ -8,9 +8,6 @@ export const GUARDS: Readonly<Record<string, number>> = {
   'instructions-ingress': 2.05,
   'instructions-compatible': 2.43,
   'create-10000-to-300': 2,
-  'release-anonymous-memory-30': 0.83,
-  'release-anonymous-memory-300': 0.85,
-  'release-idle-cpu-3000': 0.85,
 };
 
 /** The guard becomes the row's bound, and its own bound becomes the target. */

@@ -18,9 +18,9 @@ const NO_LARGER = 1.05;
 const AHEAD = 1;
 
 export const COMPARISONS: readonly Comparison[] = [
-  { peer: 'release', figure: 'anonymous-memory', size: 30, atMost: 0.78 },
+  { peer: 'release', figure: 'anonymous-memory', size: 30, atMost: NO_LARGER },
   { peer: 'traefik', figure: 'anonymous-memory', size: 30 },
-  { peer: 'release', figure: 'anonymous-memory', size: 300, atMost: 0.78 },
+  { peer: 'release', figure: 'anonymous-memory', size: 300, atMost: NO_LARGER },
   { peer: 'release', figure: 'edit', size: 300, atMost: NO_SLOWER },
   { peer: 'release', figure: 'endpoint', size: 300, atMost: NO_SLOWER },
   { peer: 'traefik', figure: 'create', size: 300 },
@@ -29,10 +29,10 @@ export const COMPARISONS: readonly Comparison[] = [
   { peer: 'traefik', figure: 'anonymous-memory', size: 300 },
   { peer: 'release', figure: 'create', size: 3_000, atMost: NO_SLOWER },
   { peer: 'release', figure: 'cpu', size: 3_000, atMost: NO_SLOWER },
-  { peer: 'release', figure: 'idle-cpu', size: 3_000, atMost: 0.7 },
-  { peer: 'release', figure: 'lone-cpu', size: 3_000, atMost: 0.75 },
+  { peer: 'release', figure: 'idle-cpu', size: 3_000, atMost: NO_SLOWER },
+  { peer: 'release', figure: 'lone-cpu', size: 3_000, atMost: NO_SLOWER },
   { peer: 'release', figure: 'series-cpu', size: 3_000 },
-  { peer: 'release', figure: 'anonymous-memory', size: 3_000, atMost: 0.85 },
+  { peer: 'release', figure: 'anonymous-memory', size: 3_000, atMost: NO_LARGER },
   { peer: 'release', figure: 'memory', size: 3_000, atMost: NO_LARGER },
   { peer: 'traefik', figure: 'create', size: 3_000, atMost: AHEAD },
   { peer: 'traefik', figure: 'endpoint', size: 3_000, atMost: AHEAD },

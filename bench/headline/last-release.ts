@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { buildRelease, PROGRAM } from '../../test/e2e/setup/released.js';
+import { buildRelease, LATEST_RELEASE, PROGRAM } from '../../test/e2e/setup/released.js';
 
-/** What reviews and the installed chart are compared with. Their bounds are relative to it, so change them together. */
-export const LAST_RELEASE = { version: '0.6.0', commit: '53800272' } as const;
+/** What reviews and the installed chart are compared with. */
+export const LAST_RELEASE = { version: '0.7.0', commit: LATEST_RELEASE } as const;
 
 /** The first call on a machine downloads the release's packages. */
 export function lastReleaseCheckout(): string {
