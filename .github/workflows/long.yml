@@ -64,8 +64,8 @@ jobs:
       - name: Build the images
         run: |
           docker build -f deploy/Dockerfile -t example.com/rendergate:test .
-          for tag in f4339e16 4fff9293 9df4003e 53800272; do git archive "$tag" | docker build -f deploy/Dockerfile -t "example.com/rendergate:$tag" -; done
-          for tag in test f4339e16 4fff9293 9df4003e 53800272; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
+          git archive f772e365 | docker build -f deploy/Dockerfile -t example.com/rendergate:f772e365 -
+          for tag in test f772e365; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
       - run: node scripts/setup.mjs --build-only
       - run: node dist/test/node/kind-tutorial.js
       - run: node dist/test/node/main.js --kind "$RUNNER_TEMP"

@@ -8,8 +8,7 @@ import { gateway, gatewayClass, httpRoute, prefixRule } from '../controller/gate
 import { PROJECT_ROOT } from '../support/project.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { imageOf } from './setup/images.js';
-import { watchContainerFailures } from './setup/missed-stop.js';
-import { buildRelease, RELEASE_0_3, RELEASE_0_5 } from './setup/released.js';
+import { buildRelease } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { checkingThroughout, createApplications, EXEMPT, expectServingAndDenying, unzip } from './setup/upgrades.js';
@@ -59,15 +58,11 @@ async function defaultKeyPin(cluster: TestCluster): Promise<string> {
   return `sha256//${createHash('sha256').update(key).digest('base64')}`;
 }
 
-/** These ignore some annotations of routes that later releases apply. */
-const IGNORING_RELEASES = [RELEASE_0_3, RELEASE_0_5];
-
 export function describeHelmUpgrade(from: string): void {
   scenario(`helm upgrade from ${from}, and helm rollback`, (step) => {
     let address: string;
     let pin: string;
     let stateBefore: object;
-    let containerFailures: () => string;
 
     async function expectWorking(cluster: TestCluster): Promise<void> {
       await expectServingAndDenying(cluster, address);
@@ -103,7 +98,7 @@ export function describeHelmUpgrade(from: string): void {
       );
 
       expect(await disarmedRevisions()).toEqual([]);
-      expect(containerFailures()).toBe('');
+      expect(cluster.containerFailures()).toBe('');
       expect(await storedState(cluster)).toEqual(stateBefore);
     }
 
@@ -143,28 +138,14 @@ export function describeHelmUpgrade(from: string): void {
       for (const object of [gatewayClass, gateway('shop', 'edge'), route]) await cluster.apply(object);
     });
 
-    if (IGNORING_RELEASES.includes(from))
-      step('the upgrade check names a route that an ignored annotation would close, and stops', async (cluster) => {
-        const annotate = ['annotate', '--overwrite', 'httproute/web', '-n', 'shop'];
-        await cluster.kubectl([...annotate, 'rendergate.dev/timeout-connect=5 parsecs']);
-
-        const upgrade = cluster.helm([...UPGRADE, NAMESPACE, TIMEOUT]);
-
-        await expect(upgrade).rejects.toThrow(/HTTPRoute shop\/web.*FAILS after the upgrade.*the checker refuses it/s);
-        await expect(upgrade).rejects.toThrow('pre-upgrade hooks failed');
-        await cluster.kubectl([...annotate, 'rendergate.dev/timeout-connect=5s']);
-      });
-
     step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
-      containerFailures = watchContainerFailures(cluster, from);
       await expectSeamless(cluster, UPGRADE, 'new');
       await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
     });
 
     step('so does the rollback', async (cluster) => {
       await expectSeamless(cluster, ['rollback', 'rendergate', '1'], 'old');
-      const hasReports = from !== RELEASE_0_3;
-      await cluster.eventually(async () => expect((await reports(cluster)) !== '').toBe(hasReports));
+      await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
     });
   });
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findAssets } from '../e2e/setup/assets.js';
+import { LATEST_RELEASE } from '../e2e/setup/released.js';
 import { CHART_SCENARIOS } from './chart-scenarios.js';
 import { Comparison } from './comparison.js';
 import { firstIngressTutorial } from './first-ingress.js';
@@ -11,7 +12,6 @@ import { INCIDENTS } from './incidents.js';
 import { Installation, OWN, type Scenario } from './installation.js';
 import { kindMachine, localMachine } from './machines.js';
 import { prometheusTutorial } from './prometheus-tutorial.js';
-import { UPGRADES } from './release.js';
 import { SCENARIOS } from './scenarios.js';
 import { sharedGatewayGuide } from './shared-gateway.js';
 import { addShop } from './shop.js';
@@ -35,7 +35,7 @@ const SHARED_GATEWAY: Step = {
   run: (install) => sharedGatewayGuide(install, directory),
 };
 
-/** The incidents come before the upgrades, which leave other values than the defaults. */
+/** The incidents come before the upgrade, which leaves other values than the defaults. */
 const STEPS: readonly Step[] = [
   ...Object.entries(values.kind ? {} : INCIDENTS).map(([name, incident]): Step => ({
     name,
@@ -51,12 +51,12 @@ const STEPS: readonly Step[] = [
     run: (install) => prometheusTutorial(install, directory),
   },
   ...(values.kind ? [] : [SHARED_GATEWAY]),
-  ...Object.entries(UPGRADES).map(([name, commit]): Step => ({
-    name,
+  {
+    name: 'upgrade',
     group: 'upgrades',
-    image: commit,
-    run: (install) => upgradeFrom(install, commit, directory),
-  })),
+    image: LATEST_RELEASE,
+    run: (install) => upgradeFrom(install, LATEST_RELEASE, directory),
+  },
   ...Object.entries(SCENARIOS).map(([name, run]) => ({ name, group: 'operations', run })),
 ];
 

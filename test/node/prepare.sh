@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: prepare.sh DIRECTORY
 # Installs the programs of the nodes, and puts image archives into the directory: test.tar of this checkout, traefik.tar,
-# prometheus.tar, and one for each commit in release.ts. Only what is the same for every checkout is cached. Needs root.
+# prometheus.tar, and one of LATEST_RELEASE. Only what is the same for every checkout is cached. Needs root.
 set -euo pipefail
 images=$(realpath "$1")
 cd "$(dirname "$0")/../.."
@@ -12,13 +12,12 @@ mkdir -p $cache
 exec 9>$cache/lock
 flock 9
 test/node/install-programs.sh $programs/runtime
-for commit in f4339e16 4fff9293 9df4003e 53800272; do
-  if [ ! -e $cache/$commit.tar ]; then
-    test/node/build-image.sh $cache/partial.tar $commit
-    mv $cache/partial.tar $cache/$commit.tar
-  fi
-  ln -sf $cache/$commit.tar "$images/"
-done
+release=f772e365
+if [ ! -e $cache/$release.tar ]; then
+  test/node/build-image.sh $cache/partial.tar $release
+  mv $cache/partial.tar $cache/$release.tar
+fi
+ln -sf $cache/$release.tar "$images/"
 PATH=$PATH:$programs/bin test/node/pack-program.sh "$images/traefik.tar" example.com/traefik:test traefik
 prometheus=$(grep -om1 'quay.io/[^"]*' examples/prometheus/values.yaml)
 PATH=$PATH:$programs/bin OTHER_PROGRAMS='promtool cp' test/node/pack-program.sh "$images/prometheus.tar" "$prometheus" prometheus

@@ -23,8 +23,6 @@ function untilRolledOut(install: Installation): Promise<string> {
 export async function upgradeFrom(install: Installation, commit: string, directory: string): Promise<string> {
   await install.helm('uninstall', 'rendergate');
   await install.kubectl('delete', 'pods', '--all', ...OWN, '--grace-period=1');
-  // Older charts do not wait for it.
-  await install.kubectl('delete', 'namespace', 'rendergate-published', '--ignore-not-found');
   await install.deploy(releasedChart(directory, commit), commit, VALUES);
   await install.untilServed();
   const session = await openSession(install, [install.address]);

@@ -4,8 +4,6 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Suites of many processes, the longest first: begun last, one would keep a single worker busy at the end. */
 const LONG = [
-  'e2e/older-manifests',
-  'e2e/older-helm',
   'e2e/operations',
   'e2e/upgrade',
   'e2e/tasks',

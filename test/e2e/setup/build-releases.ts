@@ -1,6 +1,4 @@
-// Builds the latest release, or with --older the others, ahead of the upgrade tests. They would otherwise do so within
-// their time limits.
-import { buildRelease, LATEST_RELEASE, OLDER_RELEASES } from './released.js';
+// Builds the latest release ahead of the upgrade test, which would otherwise do so within its time limit.
+import { buildRelease, LATEST_RELEASE } from './released.js';
 
-const releases = process.argv.includes('--older') ? OLDER_RELEASES : [LATEST_RELEASE];
-for (const release of releases) process.stdout.write(`${buildRelease(release)}\n`);
+process.stdout.write(`${buildRelease(LATEST_RELEASE)}\n`);

@@ -4,18 +4,8 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { PROJECT_ROOT } from '../../support/project.js';
 
-export const RELEASE_0_3 = 'f4339e16';
-
-export const RELEASE_0_5 = '9df4003e';
-
-/** Release 0.6.0. */
-export const LATEST_RELEASE = '53800272';
-
-/** The releases that upgrades are tested from, one for each version of the stored formats. */
-export const OLDER_RELEASES = ['b392e9e', 'b192184', '2b0ffa6f', RELEASE_0_3, '4fff9293', RELEASE_0_5] as const;
-
-/** The older ones that are installed with Helm, and rolled back to. */
-export const ROLLBACK_RELEASES: readonly string[] = [RELEASE_0_3, RELEASE_0_5];
+/** Release 0.7.0, from which the upgrade and the rollback are tested. */
+export const LATEST_RELEASE = 'f772e365';
 
 /** The built program, in any checkout. */
 export const PROGRAM = 'dist/bin/rendergate.js';
