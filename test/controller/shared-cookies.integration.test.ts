@@ -125,7 +125,7 @@ describe.each([true, false])('with backendProfiles %s', (backendProfiles) => {
     }
     for (const pod of [4, 5]) {
       const cookie = cookies.get(pod) ?? '';
-      // Without canaryBackends, 0.6.0 wrote no Service into the cookie.
+      // A browser can still have a cookie of an earlier release, which names no Service.
       for (const one of [cookie, cookie.replace(/\|.*/, '')])
         expect(podOf(await ask('shared.test', '/sockets', one, scaled))).toBe(pod);
     }

@@ -45,10 +45,7 @@ export const REWRITES = {
   rules(policy) {
     const { rewrites = [] } = policy;
     // In NGINX, `break` skips rewrite-target.
-    return [
-      ...rewrites.map((args): Rule => ({ snippet: 'backend-rewrite', args })),
-      ...snippetTarget(policy, false),
-    ];
+    return [...rewrites.map((args): Rule => ({ snippet: 'backend-rewrite', args })), ...snippetTarget(policy, false)];
   },
   actions: ({ rewrites, isUnrouted }) => rewrites?.flatMap((rewrite) => rewriteActions(rewrite, isUnrouted)),
   answersAll: ({ rewrites = [], isUnrouted }) =>
