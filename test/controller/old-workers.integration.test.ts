@@ -13,7 +13,6 @@ import { until } from '../support/until.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from './gateway-objects.js';
 import { LiveSite, type Output } from './live-site.js';
 import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
-import { send } from './site.js';
 import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRoute } from './streams/objects.js';
 import { issue } from './tls-objects.js';
 
