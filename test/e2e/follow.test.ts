@@ -213,7 +213,7 @@ describe('a follower of published Secrets', () => {
     await until(async () => (await metrics()).includes('\nrendergate_proxy_stale 0'));
     await server.stop();
     const before = filesIn(join(scratch.path, followed));
-    const index = { occurrence: 'torn', parts: ['f'.repeat(64)] };
+    const index = { occurrence: 'torn', parts: ['f'.repeat(64)], position: { term: Date.now(), sequence: 1 } };
     const data = { 'index.json': Buffer.from(JSON.stringify(index)).toString('base64') };
     plane.mustKubectl([
       'patch',
