@@ -28,6 +28,7 @@ const OTHERS = {
   requestId: { enabled: true },
   responseHeaders: { set: { 'X-Cluster': 'test' } },
   destinations: { requireGrants: true, routeExternalNames: true, deniedNetworks: ['198.18.0.0/15'] },
+  defaults: { 'timeout server': '77s' },
   accessLog: { format: 'ingress-nginx', omitQuery: true },
 };
 
