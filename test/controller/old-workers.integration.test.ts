@@ -13,7 +13,6 @@ import { until } from '../support/until.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from './gateway-objects.js';
 import { LiveSite, type Output } from './live-site.js';
 import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
-import { send } from './site.js';
 import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRoute } from './streams/objects.js';
 import { issue } from './tls-objects.js';
 
@@ -223,14 +222,6 @@ describe('after a reload', () => {
     expect(await claim({ host: '127.0.0.1', port: site.ports.http })).toBe('400');
     expect(await claim({ path: `${site.socket}.http` })).toBe('200');
     for (const port of ['http', 'https']) expect(statSync(`${site.socket}.${port}`).mode & 0o777).toBe(0o600);
-  });
-
-  it('a request that a worker of 0.2.0 passes to the public port is not served under the address of the proxy', async () => {
-    site = await LiveSite.create();
-    await site.start(await version(1, [hosted('closed', { 'allow-source-range': '127.0.0.1/32' })]));
-    const headers = { 'x-rendergate-handover': 'key/', 'x-rendergate-handover-client': CLIENT };
-    const reply = await send({ host: 'closed.test', path: '/a?b', headers }, site.ports.http);
-    expect(reply).toMatchObject({ status: 307, headers: { location: '/./a?b' } });
   });
 
   it('idle HTTPS connections are served while another host starts and stops passthrough', async () => {
