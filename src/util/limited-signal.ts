@@ -1,3 +1,5 @@
+import { addAbortListener } from 'node:events';
+
 /** Aborts with the caller's signal, or after `ms`, which may be a fraction or have passed. */
 export function orTimeout(caller: AbortSignal, ms: number): AbortSignal {
   return AbortSignal.any([caller, AbortSignal.timeout(Math.max(0, Math.ceil(ms)))]);
@@ -6,14 +8,9 @@ export function orTimeout(caller: AbortSignal, ms: number): AbortSignal {
 /** Waits for the work. Returns false if the signal aborts first. */
 export async function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return false;
-  let leave: () => void = () => undefined;
-  const aborted = new Promise<boolean>((resolve) => (leave = () => resolve(false)));
-  signal.addEventListener('abort', leave);
-  try {
-    return await Promise.race([work.then(() => true), aborted]);
-  } finally {
-    signal.removeEventListener('abort', leave);
-  }
+  const aborted = Promise.withResolvers<boolean>();
+  using _ = addAbortListener(signal, () => aborted.resolve(false));
+  return await Promise.race([work.then(() => true), aborted.promise]);
 }
 
 /**

@@ -112,13 +112,10 @@ export async function withTimeout<T>(
 ): Promise<T> {
   outer?.throwIfAborted();
   const bound = new AbortController();
-  const stop = (): void => bound.abort(outer?.reason);
   const timer = setTimeout(() => bound.abort(new Error(`no answer within ${Math.round(limitMs)} ms`)), limitMs);
-  outer?.addEventListener('abort', stop);
   try {
-    return await work(bound.signal);
+    return await work(outer === undefined ? bound.signal : AbortSignal.any([outer, bound.signal]));
   } finally {
     clearTimeout(timer);
-    outer?.removeEventListener('abort', stop);
   }
 }

@@ -5,6 +5,7 @@ import { orTimeout, within } from '../../util/limited-signal.js';
 import type { ApiClient } from '../client/api-client.js';
 import { endpointSlices, originOf } from '../client/endpoint-slices.js';
 import { messageOf } from '../../util/system-error.js';
+import { withTimeout } from './lease-client.js';
 
 export interface SiblingOptions {
   readonly client: Pick<ApiClient, 'json'>;
@@ -96,22 +97,15 @@ export class Siblings {
   }
 
   async #probe(): Promise<SiblingReport> {
-    const limit = new AbortController();
-    // Each probe adds a listener, and Node warns of a leak above ten.
-    setMaxListeners(0, limit.signal);
-    const stop = (): void => limit.abort(this.#closing.signal.reason);
-    this.#closing.signal.addEventListener('abort', stop);
-    if (this.#closing.signal.aborted) stop();
-    const timer = setTimeout(() => limit.abort(new Error(`no answer in ${this.#limitMs} ms`)), this.#limitMs);
-    try {
-      const report = await this.#report(limit.signal);
-      this.#logReport(report);
-      this.#last = { at: performance.now(), report };
-      return report;
-    } finally {
-      clearTimeout(timer);
-      this.#closing.signal.removeEventListener('abort', stop);
-    }
+    const report = await withTimeout(this.#limitMs, (limit) => {
+      const signal = AbortSignal.any([this.#closing.signal, limit]);
+      // Each probe adds a listener, and Node warns of a leak above ten.
+      setMaxListeners(0, signal);
+      return this.#report(signal);
+    });
+    this.#logReport(report);
+    this.#last = { at: performance.now(), report };
+    return report;
   }
 
   async #report(signal: AbortSignal): Promise<SiblingReport> {

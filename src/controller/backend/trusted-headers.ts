@@ -128,5 +128,6 @@ export function headersIn(part: unknown): string[] {
   if (typeof part !== 'object' || part === null) return [];
   const children = Object.values(part);
   if (children.length > 0) return children.flatMap(headersIn);
-  return (String(part as SafeText).match(/(?<=req\.fhdr\()[\w-]+/g) ?? []).map((name) => name.toLowerCase());
+  const leaf = part as SafeText;
+  return (String(leaf).match(/(?<=req\.fhdr\()[\w-]+/g) ?? []).map((name) => name.toLowerCase());
 }

@@ -35,7 +35,8 @@ export function offerCertificates(instance: Instance): void {
     const { id, hostname = '*', programmed } = listener;
     shared.publish('listener', hostname, true);
     if (!programmed) continue;
-    for (const [name, own] of byName(entries.filter(({ host }) => selects(listeners, host) === listener))) {
+    const selected = entries.filter(({ host }) => selects(listeners, host) === listener);
+    for (const [name, own] of Map.groupBy(selected, ({ host }) => host)) {
       offer(hostname, name, own);
     }
     for (const host of keptHostsOf(instance, id)) {
@@ -108,8 +109,4 @@ function selects(listeners: SecureListener[], name: string): SecureListener['lis
   const matching = listeners.map(({ listener }) => listener).filter((listener) => matchesName(listener, name));
   const score = ({ hostname = '*' }: SecureListener['listener']): number => hostScore(hostname);
   return matching.find((listener) => matching.every((other) => score(other) <= score(listener)));
-}
-
-function byName(entries: CrtListEntry[]): Map<string, CrtListEntry[]> {
-  return Map.groupBy(entries, ({ host }) => host);
 }

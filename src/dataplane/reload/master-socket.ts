@@ -1,4 +1,4 @@
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { connect } from 'node:net';
 import { BoundedOutput } from '../../check/local/bounded-output.js';
 
@@ -46,21 +46,16 @@ export async function askMaster(
   signal.throwIfAborted();
   const socket = connect({ path });
   // The socket's own `signal` option would leave a listener on the signal after every command.
-  const abort = (): void => void socket.destroy(new Error('given up'));
-  signal.addEventListener('abort', abort, { once: true });
-  try {
-    const answer = new BoundedOutput(socket, limitBytes);
-    socket.on('data', (data: Buffer) => {
-      if (NO_SUCH_WORKER.test(data.toString('latin1', 0, 64))) socket.destroy();
-    });
-    await once(socket, 'connect');
-    socket.end(`${command}\n`);
-    await answer.closed();
-    signal.throwIfAborted();
-    return answer.bytes();
-  } finally {
-    signal.removeEventListener('abort', abort);
-  }
+  using _ = addAbortListener(signal, () => socket.destroy(new Error('given up')));
+  const answer = new BoundedOutput(socket, limitBytes);
+  socket.on('data', (data: Buffer) => {
+    if (NO_SUCH_WORKER.test(data.toString('latin1', 0, 64))) socket.destroy();
+  });
+  await once(socket, 'connect');
+  socket.end(`${command}\n`);
+  await answer.closed();
+  signal.throwIfAborted();
+  return answer.bytes();
 }
 
 const MASTER = /^(\d+)\s+master\s+(\d+)\s+\[failed: (\d+)\]/m;

@@ -1,4 +1,4 @@
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { NO_SUCH_WORKER } from '../reload/master-socket.js';
 
@@ -25,15 +25,13 @@ export class MasterSession {
   async ask(command: string, signal: AbortSignal): Promise<string> {
     signal.throwIfAborted();
     clearImmediate(this.#closing);
-    const abort = (): void => void this.#socket?.destroy(new Error('given up'));
-    signal.addEventListener('abort', abort, { once: true });
+    using _ = addAbortListener(signal, () => this.#socket?.destroy(new Error('given up')));
     try {
       const socket = this.#socket?.destroyed === false ? this.#socket : await this.#open();
       const answer = await exchange(socket, command);
       signal.throwIfAborted();
       return answer;
     } finally {
-      signal.removeEventListener('abort', abort);
       this.#closing = setImmediate(() => this.#socket?.destroy());
     }
   }

@@ -199,12 +199,12 @@ describe('a sibling', () => {
     ['that is no replica of ours rules nothing out', says(404, 'ok'), 'unknown', /status 404/],
     ['whose answer has no end rules nothing out', endless, 'unknown', /cannot be probed: .*exceeded max size$/],
     ['that hangs up rules nothing out', (response) => response.destroy(), 'unknown', /cannot be probed: /],
-    ['that never answers rules nothing out', () => undefined, 'unknown', /cannot be probed: no answer in 700 ms$/],
+    ['that never answers rules nothing out', () => undefined, 'unknown', /cannot be probed: no answer within 700 ms$/],
     [
       'that stops in the middle rules nothing out',
       (response) => void response.writeHead(200, { 'content-length': '2' }).write('o'),
       'unknown',
-      /no answer in 700 ms$/,
+      /no answer within 700 ms$/,
     ],
   ])('%s', async (_how, answer, kind, reason) => {
     await start(SECOND, answer);
@@ -295,7 +295,7 @@ describe('EndpointSlices that cannot be read rule nothing out:', () => {
     ['refused', () => void fake.lists.push(refusal(403)), /403: refused with 403/],
     ['no JSON', () => void fake.lists.push((response) => response.end('{"items":')), /JSON/],
     ['no list', () => void fake.lists.push((response) => response.end('{}')), /the response is not a list$/],
-    ['no answer', () => void fake.lists.push(() => undefined), /no answer in 700 ms$/],
+    ['no answer', () => void fake.lists.push(() => undefined), /no answer within 700 ms$/],
     ['no addresses', () => slices([['sibling.example', true]]), /"sibling\.example" is not an IP address$/],
     ['an odd address', () => slices([['fe80::1%eth0', true]]), /"fe80::1%eth0" is not an IP address$/],
   ])('%s', async (_what, prepare, reason) => {
