@@ -7,11 +7,6 @@
 # If the webhook blocks writes in an emergency, delete it. Applying this file again restores it.
 #
 #     kubectl delete validatingwebhookconfiguration rendergate
-#
-# Only when upgrading an install that had no namespace rendergate-published, remove its old Role and Secrets:
-#
-#     kubectl delete -n rendergate role,rolebinding rendergate-haproxy
-#     kubectl delete -n rendergate secrets -l rendergate.dev/published
 ---
 # rendergate-published holds only the published configuration, so the HAProxy Pods can read no other Secret.
 apiVersion: v1

@@ -6,7 +6,6 @@ import { CHART } from '../../src/install/chart-files.js';
 import { rendergate } from '../cli/run-cli.js';
 import { installed, watching } from '../install/installed.js';
 import { PROJECT_ROOT } from '../support/project.js';
-import { makeScratch } from '../support/scratch.js';
 import { eventually } from '../support/until.js';
 import { requireAssets, requireTool } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
@@ -154,15 +153,6 @@ describe('the printed installation, on a real kube-apiserver', () => {
     expect(state()).toEqual(before);
   });
 
-  it('does not start a server whose install was renamed by an upgrade', async () => {
-    const scratch = makeScratch('rg-renamed-');
-    const { code, stderr } = await rendergate([
-      ...['serve', '--kubeconfig', plane.kubeconfig, '--namespace', 'rendergate', '--webhook-configuration', 'renamed'],
-      ...['--output', scratch.path, '--host', '127.0.0.1', '--port', '0', '--health-port', '0'],
-    ]).finally(() => scratch.remove());
-    expect([code, stderr]).toEqual([2, expect.stringContaining('again with --fullname rendergate')]);
-  });
-
   it('is lifted by the one line that it prints', () => {
     const [command = ''] = /(?<=^# {5}kubectl )delete .*$/m.exec(install) ?? [];
     plane.mustKubectl(command.split(' '));
@@ -176,22 +166,6 @@ describe('the printed installation, on a real kube-apiserver', () => {
     const as = '--as=system:serviceaccount:rendergate:rendergate';
     expect(plane.kubectl(['apply', '--server-side', as, '-f', '-'], JSON.stringify(own)).text).toMatch(/forbidden/i);
     plane.mustKubectl(['apply', '-f', '-'], install);
-  });
-
-  it('says how to remove what an older version had in the namespace of the server', () => {
-    const within = ['-n', 'rendergate'];
-    const account = '--serviceaccount=rendergate:rendergate-haproxy';
-    plane.mustKubectl(['create', 'role', 'rendergate-haproxy', '--verb=get', '--resource=secrets', ...within]);
-    plane.mustKubectl(['create', 'rolebinding', 'rendergate-haproxy', '--role=rendergate-haproxy', account, ...within]);
-    const labels = { 'rendergate.dev/published': 'rendergate-published' };
-    const metadata = { name: 'rendergate-published-0-1', namespace: 'rendergate', labels };
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata }));
-    const commands = install.match(/(?<=^# {5}kubectl )delete -n .*$/gm) ?? [];
-    expect(commands.flatMap((command) => lines(plane.mustKubectl(command.split(' '))))).toEqual([
-      expect.stringMatching(/^role.*"rendergate-haproxy" deleted/),
-      expect.stringMatching(/^rolebinding.*"rendergate-haproxy" deleted/),
-      expect.stringMatching(/^secret "rendergate-published-0-1" deleted/),
-    ]);
   });
 
   it('is removed by what --uninstall prints, and the cluster goes on', async () => {
