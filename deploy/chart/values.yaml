@@ -21,7 +21,7 @@ fixedUserIds: true
 # Empty: `rendergate` in the namespace `rendergate`, otherwise `rendergate-NAMESPACE`.
 fullnameOverride: ""
 
-# Stops `rendergate manifests` from creating, labelling and deleting the namespace. The chart never does.
+# Stops `rendergate manifests` from creating and labelling the namespace. The chart never does.
 existingNamespace: false
 
 # Labels of the installed objects and Pods, except the IngressClass, the GatewayClass and the CRD. No selector

@@ -2,7 +2,7 @@
 #
 #     kubectl delete --ignore-not-found -f uninstall.yaml
 #
-# This deletes everything in the namespaces rendergate and rendergate-published.
+# This deletes everything in the namespace rendergate-published. The namespace rendergate stays, with whatever else it holds.
 # The CRD stays, because installs share it. After removing the last install:
 #
 #     kubectl delete crd renderconfigs.rendergate.dev
@@ -166,7 +166,32 @@ kind: Namespace
 metadata:
   name: rendergate-published
 ---
-apiVersion: v1
-kind: Namespace
+apiVersion: coordination.k8s.io/v1
+kind: Lease
 metadata:
   name: rendergate
+  namespace: rendergate
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: rendergate-applied
+  namespace: rendergate
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: rendergate-tls
+  namespace: rendergate
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: rendergate-quarantine
+  namespace: rendergate
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: rendergate-stream
+  namespace: rendergate

@@ -88,7 +88,7 @@ export const valuesSchema = z.strictObject({
     'Name of the [cluster-scoped objects](../getting-started/install.md#a-second-install), and of the controller. Empty: `rendergate` in the namespace `rendergate`, otherwise `rendergate-NAMESPACE`.',
   ),
   existingNamespace: off.describe(
-    'Stops `rendergate manifests` from creating, labelling and deleting the namespace. The chart never does.',
+    'Stops `rendergate manifests` from creating and labelling the namespace. The chart never does.',
   ),
   commonLabels: strings.describe(
     'Labels of the installed objects and Pods, except the IngressClass, the GatewayClass and the CRD. No selector uses them.',

@@ -169,9 +169,11 @@ describe('the printed installation, on a real kube-apiserver', () => {
   });
 
   it('is removed by what --uninstall prints, and the cluster goes on', async () => {
-    // Nothing runs here that would empty the Namespace, so nobody can wait for its end.
-    const removed = lines(plane.mustKubectl(['delete', '--wait=false', '-f', '-'], await print('--uninstall')));
-    expect(removed).toHaveLength(objects.length - 2);
+    plane.mustKubectl(['create', 'secret', 'generic', 'database', '-n', 'rendergate']);
+    // Nothing runs here that would empty the published namespace, so nobody can wait for its end.
+    const command = ['delete', '--wait=false', '--ignore-not-found', '-f', '-'];
+    const removed = lines(plane.mustKubectl(command, await print('--uninstall')));
+    expect(removed).toHaveLength(objects.length - 3);
     expect(removed.at(0)).toContain('validatingwebhookconfiguration');
     for (const { kind, metadata } of objects.filter(
       (object) => !['Namespace', 'CustomResourceDefinition'].includes(object.kind),
@@ -179,8 +181,9 @@ describe('the printed installation, on a real kube-apiserver', () => {
       const found = (): string => plane.kubectl(['get', kind, metadata.name, '-n', 'rendergate']).text;
       expect([kind, found()]).toEqual([kind, expect.stringContaining('NotFound')]);
     }
-    const phase = ['get', 'namespace', 'rendergate', '-o', 'jsonpath={.status.phase}'];
-    expect(plane.mustKubectl(phase)).toBe('Terminating');
+    const phaseOf = (name) => plane.mustKubectl(['get', 'namespace', name, '-o', 'jsonpath={.status.phase}']);
+    expect(['rendergate', 'rendergate-published'].map(phaseOf)).toEqual(['Active', 'Terminating']);
+    expect(plane.mustKubectl(['get', 'secrets', '-n', 'rendergate', '-o', 'name'])).toBe('secret/database\n');
     expect(plane.kubectl(['delete', 'ingress', 'web', '-n', 'shop']).code).toBe(0);
   });
 

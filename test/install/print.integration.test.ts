@@ -53,11 +53,16 @@ describe('what is printed to uninstall', () => {
   const text = printRemoval(shipped, options);
   const removed = (loadAll(text) as Manifest[]).map(idOf);
 
-  it('is what was installed except the shared CRD, the registration first and the Namespaces last', () => {
+  it('is what was installed and what the server stored, except the shared CRDs and the own namespace', () => {
     const shared = ['renderconfigs', 'routereports'].map((name) => `CustomResourceDefinition /${name}.rendergate.dev`);
-    expect([...removed, ...shared].sort()).toEqual(installed().map(idOf).sort());
+    const stored = removed.slice(removed.indexOf('Namespace /gate-published') + 1);
+    expect([...removed, ...shared, 'Namespace /gate'].sort()).toEqual([...installed().map(idOf), ...stored].sort());
+    expect(stored).toEqual([
+      'Lease gate/rendergate',
+      'ConfigMap gate/rendergate-applied',
+      ...['tls', 'quarantine', 'stream'].map((name) => `Secret gate/rendergate-${name}`),
+    ]);
     expect(removed.at(0)).toBe('ValidatingWebhookConfiguration /rendergate');
-    expect(removed.slice(-2)).toEqual(['Namespace /gate-published', 'Namespace /gate']);
     expect(text).toContain(`#     ${RECOVERY}\n`);
   });
 
@@ -113,7 +118,7 @@ describe('rendergate manifests', () => {
     [['--namespace', 'x'.repeat(54)], /at most 53/],
     [
       ['--namespace', 'kube-system'],
-      /--namespace kube-system is a system namespace: .* uninstalling does not delete it/,
+      /--namespace kube-system is a system namespace: .* it gets no Pod Security labels/,
     ],
     [['--replicas', '0'], /Expected a whole number from 1 to 100/],
     [['--image', 'a b'], /Expected an image such as/],

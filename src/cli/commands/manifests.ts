@@ -7,7 +7,7 @@ import { withConfig } from '../options.js';
 
 const EXAMPLES = examples(
   ['Install', 'manifests --image example.com/rendergate:v1 | kubectl apply --server-side -f -'],
-  ['Uninstall', 'manifests --uninstall | kubectl delete -f -'],
+  ['Uninstall', 'manifests --uninstall | kubectl delete --ignore-not-found -f -'],
 );
 
 const replicas = numberIn('a whole number', 1, 100);
@@ -20,8 +20,8 @@ export function addManifestsCommand(root: Command): void {
       'Print the Kubernetes manifests that install rendergate, and HAProxy if the configuration has a haproxy.cfg.',
     )
     .option('-f, --values <file>', 'Helm values file, or - for stdin; repeatable; flags take precedence', repeatable)
-    .option('-n, --namespace <name>', 'namespace to create; uninstalling deletes it with its contents', 'rendergate')
-    .option('--existing-namespace', 'do not create, label or delete the namespace')
+    .option('-n, --namespace <name>', 'namespace to install into', 'rendergate')
+    .option('--existing-namespace', 'do not create or label the namespace')
     .option(
       '--fullname <name>',
       'name of the cluster-scoped objects (default: rendergate, or rendergate-NAMESPACE in another namespace)',
