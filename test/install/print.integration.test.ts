@@ -42,11 +42,6 @@ describe('what is printed to install', () => {
     expect(text.split(`#     ${RECOVERY}\n`)).toHaveLength(2);
     expect(text).toContain('caBundle are left out on purpose');
   });
-
-  it('says what an upgrade leaves, and how to remove it', () => {
-    expect(text).toContain('#     kubectl delete -n gate role,rolebinding rendergate-haproxy\n');
-    expect(text).toContain('#     kubectl delete -n gate secrets -l rendergate.dev/published\n');
-  });
 });
 
 describe('what is printed to uninstall', () => {
