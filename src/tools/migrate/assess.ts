@@ -13,7 +13,7 @@ import type { Engine } from '../offline/engine.js';
 import { type CommandEngineOptions, withEngine } from '../offline/with-engine.js';
 import { PLACEHOLDER, withoutBlockers } from './bypass.js';
 import type { Controller } from './controller.js';
-import { blocker, type Finding, findingsOf, generalFindings, type Trial } from './findings.js';
+import { blocker, type Finding, findingsOf, generalFindings, settingFindings, type Trial } from './findings.js';
 import { booleanOf, IngressFields, stringsAt } from './ingress.js';
 import { type ClassGroup, installationsOf } from './installations.js';
 import { NginxModel } from './nginx-model.js';
@@ -45,7 +45,8 @@ export async function assess(
   const ingresses: IngressReport[] = [];
   const nginx = new NginxModel(cluster);
   cluster.apply([trial, ...foreign.map(removal)]);
-  for (const { groups, trialSettings } of installations) {
+  for (const { groups, trialSettings, report: controller } of installations) {
+    const shared = settingFindings(controller.settings, config);
     for (const group of groups) {
       const report = { migrationReport: true, migratedClass: factsOf(group), unsupportedAccessRules: 'deny' };
       const extraContext = overlay(
@@ -55,7 +56,7 @@ export async function assess(
       ) as RenderConfig['extraContext'];
       const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
       cluster.apply(group.ingresses.map(inTrialClass));
-      ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, engine, nginx))));
+      ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, engine, nginx, shared))));
       cluster.apply(group.ingresses.map(removal));
     }
   }
@@ -88,7 +89,13 @@ interface Attempt {
   revision: ObjectChange;
 }
 
-async function reportsOf(group: ClassGroup, engine: Engine, nginx: NginxModel): Promise<IngressReport[]> {
+/** @param shared The findings that every Ingress of the group gets. */
+async function reportsOf(
+  group: ClassGroup,
+  engine: Engine,
+  nginx: NginxModel,
+  shared: readonly Finding[],
+): Promise<IngressReport[]> {
   if (engine.problem !== undefined) throw new UsageError(`cannot check the Ingresses: ${engine.problem}`);
   const attempts = attemptsOf(group, engine.config);
   const tried = new Set(group.ingresses.map(refKey));
@@ -110,7 +117,7 @@ async function reportsOf(group: ClassGroup, engine: Engine, nginx: NginxModel): 
     // What a blocked Ingress serves says nothing about its corrected revision.
     const own = findings.some(({ type }) => type === 'blocker') ? [] : (outages.get(refKey(original)) ?? []);
     const differences = own.map(({ cause, message }): Finding => ({ type: 'difference', cause, message }));
-    const all = [...findings, ...differences, ...generalFindings(trial), ...gaps];
+    const all = [...findings, ...shared, ...differences, ...generalFindings(trial), ...gaps];
     return reportOn(original, classNameOf(original) ?? null, all, missingObjects(original, trial.ingress, nginx));
   });
 }

@@ -1,5 +1,5 @@
 // Translates the ConfigMap of ingress-nginx into chart values.
-import { type ChartValues, invalid, TRANSLATED, UNNEEDED, unsupported } from './chart-values.js';
+import { type ChartValues, invalid, type Setting, TRANSLATED, UNNEEDED, unsupported } from './chart-values.js';
 import type { Controller } from './controller.js';
 import { FRONTEND_KEYS } from './frontend-keys.js';
 import { NOT_BUFFERED } from './ignored.js';
@@ -196,6 +196,7 @@ const TUNING = new RegExp(
 /** Keys that have no effect unless another key is set. */
 const OPTIONS: Readonly<Record<string, RegExp>> = {
   'enable-brotli': /^brotli-/,
+  'enable-modsecurity': /^(modsecurity-snippet|enable-owasp-modsecurity-crs)$/,
   'enable-syslog': /^syslog-/,
   'global-auth-url': /^global-auth-/,
   'limit-rate': /^limit-rate-after$/,
@@ -204,7 +205,13 @@ const OPTIONS: Readonly<Record<string, RegExp>> = {
   'use-gzip': /^gzip-/,
 };
 
-const RESTRICTS = /snippet$|modsecurity|^block-|^global-rate-limit|^plugins$/;
+/** Keys that can refuse a request. A snippet of the main context cannot, and neither can the options of `global-auth-url`. */
+const RESTRICTS = /(?<!^main-)snippet$|modsecurity|^block-|^plugins$|-source-range$|^global-auth-url$/;
+
+/** The keys that may restrict access to every Ingress, and that the values lack. */
+export function droppedAccessRules(settings: readonly Setting[]): Setting[] {
+  return settings.filter(({ name, status }) => status === 'unsupported' && RESTRICTS.test(name));
+}
 
 export function translateConfigMap({ settings, referenced }: Controller, values: ChartValues): void {
   setDefaultLogFormat(values);

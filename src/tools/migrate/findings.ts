@@ -2,6 +2,8 @@
 import type { RenderConfig } from '../../config/render-config.js';
 import type { ObjectEvent } from '../../render/protocol/messages.js';
 import { valuesAt } from '../../store/json-path.js';
+import type { Setting } from './chart-values.js';
+import { droppedAccessRules } from './config-map.js';
 import { HSTS } from './frontend-keys.js';
 import { ignoredAnnotation, NOT_BUFFERED } from './ignored.js';
 import { type IngressFields, listAt, NGINX_PREFIX, stringsAt } from './ingress.js';
@@ -96,6 +98,20 @@ export function generalFindings({ ingress, extraContext }: Trial): Finding[] {
     findings.push({ type: 'difference', cause: annotation, annotation, message });
   }
   return findings;
+}
+
+/** Without such a setting, every Ingress of its controller could become public. */
+export function settingFindings(settings: readonly Setting[], { extraContext }: RenderConfig): Finding[] {
+  const isAccepted = extraContext['unsupportedAccessRules'] === 'warn';
+  const fix =
+    'if it restricts access, put the rule into extraContext.defaultAnnotations or an extension point; ' +
+    'then run again with a --configmap file that lacks the key, or with extraContext.unsupportedAccessRules: warn';
+  return droppedAccessRules(settings).map(({ name, message }) => ({
+    type: isAccepted ? 'difference' : 'blocker',
+    cause: name,
+    message: `${name} in the ConfigMap ${message}`,
+    fix: isAccepted ? undefined : fix,
+  }));
 }
 
 function limitsChainsByDefault(ingress: IngressFields): boolean {
