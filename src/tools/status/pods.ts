@@ -94,8 +94,13 @@ function request(install: Install, pod: Pod, path: string, port: number = pod.he
   return install.client.text({ path: target, signal: AbortSignal.timeout(ANSWER_MS) });
 }
 
-export async function askPod(install: Install, pod: Pod, path: string): Promise<string | undefined> {
-  const ask = (): Promise<string> => request(install, pod, path);
+export async function askPod<T>(
+  install: Install,
+  pod: Pod,
+  path: string,
+  parse: (text: string) => T,
+): Promise<T | undefined> {
+  const ask = async (): Promise<T> => parse(await request(install, pod, path));
   // A Pod that is not ready is reported anyway.
   return pod.ready ? install.attempt(`the health of Pod ${pod.name}`, ask) : ask().catch(() => undefined);
 }
@@ -119,11 +124,11 @@ export async function portStateOf(install: Install, pod: Pod): Promise<PortState
   }
 }
 
-export async function healthOf<Facts>(install: Install, pod: Pod): Promise<Health<Facts> | undefined> {
-  const text = await askPod(install, pod, '/readyz?verbose&output=json');
-  if (text === undefined) return undefined;
-  const { checks, facts } = JSON.parse(text) as HealthDocument<Facts>;
-  return { checks: new Map(checks.map((check) => [check.name, check])), facts };
+export function healthOf<Facts>(install: Install, pod: Pod): Promise<Health<Facts> | undefined> {
+  return askPod(install, pod, '/readyz?verbose&output=json', (text) => {
+    const { checks, facts } = JSON.parse(text) as HealthDocument<Facts>;
+    return { checks: new Map(checks.map((check) => [check.name, check])), facts };
+  });
 }
 
 /** The Pod's metrics at one moment. The name of a gauge includes its labels. */
@@ -134,7 +139,7 @@ export interface Gauges {
 }
 
 export async function gaugesOf(install: Install, pod: Pod): Promise<Gauges> {
-  const lines = (await askPod(install, pod, '/metrics'))?.split('\n') ?? [];
+  const lines = (await askPod(install, pod, '/metrics', (text) => text.split('\n'))) ?? [];
   const read = (gauge: string): number | undefined => {
     const line = lines.find((one) => one.startsWith(`${gauge} `));
     return line === undefined ? undefined : Number(line.slice(gauge.length));

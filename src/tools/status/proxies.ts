@@ -91,7 +91,7 @@ async function awaitCurrent(
     const index = await publicationOf(install, leader);
     if (index !== undefined) digests.add(index.digest);
     const ask = async (pod: Pod): Promise<unknown> =>
-      reports.set(pod, parseFollowerReport((await askPod(install, pod, '/occurrence')) ?? ''));
+      reports.set(pod, await askPod(install, pod, '/occurrence', parseFollowerReport));
     await Promise.all(behind.map(ask));
     const newest = index?.position && newestAfter(index.position, [...reports.values()]);
     if (newest?.digest !== undefined) digests.add(newest.digest);

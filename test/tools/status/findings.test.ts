@@ -27,6 +27,12 @@ it('does not call a follower dead that the API server cannot reach', async () =>
   expect([...install.gaps]).toContainEqual(expect.stringContaining('i/o timeout'));
 });
 
+it('says that it could not read a Pod whose port answers with something else', async () => {
+  const install = installWith(async () => 'no healthy upstream');
+  await serverFindings(install);
+  expect([...install.gaps]).toContainEqual(expect.stringContaining('cannot read the health of Pod one'));
+});
+
 it.each([
   ['7', 'served', []],
   ['7', 'pending', [{ type: 'configuration pending', cause: expect.stringContaining('not served yet') }]],
