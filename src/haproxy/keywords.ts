@@ -40,7 +40,7 @@ const KEYWORDS = {
     'proxy playground': 'defaults frontend listen',
     'separable playground': 'userlist',
     indirect: 'acme crt-store',
-    playground: 'cache global http-errors http-hardening peers resolvers ring',
+    playground: 'cache global http-errors peers resolvers ring',
     none: 'fcgi-app log-forward mailers program traces',
   },
   directive: {
@@ -48,18 +48,19 @@ const KEYWORDS = {
     'local playground': `backlog compression cookie disabled dynamic-cookie-key enabled fullconn hash-balance-factor
       hash-type http-reuse http-send-name-header load-server-state-from-file max-keep-alive-queue mode monitor-uri
       retries retry-on timeout`,
-    'localGlobal playground': `close-spread-time fd-hard-limit grace hard-stop-after localpeer maxconnrate maxsessrate
+    // `http-hardening` starts a section, but only inside a condition on the version. So it counts as the end of `global`.
+    'localGlobal playground': `delete-underscore-in-header-name delete-underscore-in-trailer-name http-hardening
+      close-spread-time fd-hard-limit grace hard-stop-after localpeer maxconnrate maxsessrate
       cpu-policy max-spread-checks max-threads-per-group nbthread spread-checks strict-limits thread-hard-limit
       ulimit-n`,
     indirect: `ca-base crt-base default-path issuers-chain-path key-base lua-load lua-load-per-thread module-load
       ssl-f-use ssl-load-extra-del-ext`,
-    localGlobal: `node server-state-base server-state-file tune.bufsize.small tune.h2.initial-window-size
+    localGlobal: `chroot node server-state-base server-state-file tune.bufsize.small tune.h2.initial-window-size
       tune.h2.be.max-concurrent-streams tune.h2.max-concurrent-streams tune.notsent-lowat.client tune.notsent-lowat.server
       tune.rcvbuf.server
       tune.stick-counters`,
     playground: `.alert .elif .else .endif .if accepted_payload_size acl balance bind capture cpu-map daemon declare
-      default-server default_backend delete-underscore-in-header-name delete-underscore-in-trailer-name
-      error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
+      default-server default_backend error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
       force-persist group guid h1-case-adjust hold http-after-response http-check http-error http-request http-response
       httpclient.ssl.verify id ignore-persist log log-format log-format-sd master-worker max-age max-object-size
       maxsslconn maxsslrate monitor nameserver option parse-resolv-conf peer process-vary quic-initial rate-limit redirect

@@ -165,6 +165,11 @@ async function open(port: number, { from = '127.0.0.9', sendsProxy, tls }: Conne
   const plain = connect({ host: '127.0.0.1', port, localAddress: from });
   sockets.push(plain);
   await once(plain, 'connect');
+  if (!tls) {
+    // Node refuses a socket on which an answer has arrived, so the PROXY line goes out with the request.
+    plain.cork();
+    setImmediate(() => plain.uncork());
+  }
   if (sendsProxy) plain.write(`PROXY TCP4 ${CLIENT} 192.0.2.1 1000 80\r\n`);
   if (!tls) return plain;
   const socket = connectTls({ socket: plain, servername: 'web.test', rejectUnauthorized: false, ...tls });

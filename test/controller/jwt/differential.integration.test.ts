@@ -150,6 +150,11 @@ it('accepts no token that jose rejects, and every well-formed one that it accept
   expect(Math.min(verdicts.accepted, verdicts.refused)).toBeGreaterThan(COUNT / 10);
 });
 
+it.each(['"exp":1e999', `"exp":${now + 600},"nbf":-1e999`])('refuses a time that overflows: %s', async (times) => {
+  const token = withClaims(keys[0], `{"iss":"${ISSUER}","aud":"${AUDIENCE}",${times}}`);
+  expect((await site.ask({ host: 'api.test', headers: bearer(token) })).status).toBe(401);
+});
+
 /** jose has one tolerance, and knows only `aud`. So the rest of the manual's rules are applied to its result. */
 async function statusByJose(token, { issuer, audienceClaim = 'aud', key }, tolerance) {
   const keySet = createLocalJWKSet({ keys: [key.jwk] });

@@ -112,8 +112,10 @@ local function text_of(value)
   return type(value) == 'string' and value or value and value.literal
 end
 
+-- A number that overflows, such as 1e999, is no time.
 local function number_of(value)
-  return type(value) == 'table' and value.number or nil
+  local number = type(value) == 'table' and value.number
+  return number and math.abs(number) < math.huge and number or nil
 end
 
 local function items_of(value)
