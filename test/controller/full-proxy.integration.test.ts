@@ -177,8 +177,10 @@ describe('a proxy with little memory, which no follower measures,', () => {
 
   it('gives each HTTP/2 stream its own connection to the server, from HAProxy 2.8 on', async () => {
     const isSupported = !/^Version: 2\.[0-7]\./m.test(await site.ask('@1 show info'));
-    const client = connectHttp2(`http://127.0.0.1:${site.ports.http}`).on('error', String);
-    sockets.push(client);
+    const socket = connect(site.ports.http, '127.0.0.1');
+    const client = connectHttp2('http://api.test', { createConnection: () => socket }).on('error', String);
+    // After an orderly close, HAProxy keeps the connection of a blocked stream until its timeout.
+    sockets.push({ destroy: () => socket.resetAndDestroy() }, client);
     const call = (path: string) => client.request({ ':path': path, ':authority': 'api.test' }).on('error', String);
     await once(client, 'connect');
     client.setLocalWindowSize(1 << 30);
