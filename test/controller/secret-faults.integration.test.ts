@@ -13,8 +13,10 @@ const weak = pairOf(rsa(1024));
 /** An X25519 key cannot sign. The templates do not know that. */
 const onlyHaproxyRefuses = pairOf(generateKeyPairSync('x25519'));
 const DAMAGED = pem('CERTIFICATE', Buffer.from('damaged'));
-/** Valid BER so far as the templates read it, but it has no end. */
-const UNTERMINATED = Buffer.from([0x30, 0x80, 0x30, 0x00]);
+/** HAProxy can have another OpenSSL than Node.js. To stand for that, these reach the checker damaged. */
+const ODD_CA = certificate(ec(), { issuer: 'odd', signature: 'sha384' });
+const ODD_CRL = pem('X509 CRL', revocationListDer(3));
+const damaged = (text) => text.replace(ODD_CA.split('\n')[1], 'AAAA').replace(ODD_CRL.split('\n')[1], 'AAAA');
 
 const listener = (name: string, port = 443) => ({
   name,
@@ -63,7 +65,8 @@ async function open(...replacements: object[]): Promise<void> {
   checks = 0;
   checker.check = (request) => {
     checks++;
-    return check(request);
+    const files = async () => (await request.files()).map((file) => ({ ...file, text: damaged(file.text) }));
+    return check({ ...request, files });
   };
   cluster = await openCluster([...objects.values()], {}, checker);
 }
@@ -121,12 +124,8 @@ test('a new weak Secret of a listener is denied, and so is a weak signature', as
 test.each([
   ['a damaged CA', { 'ca.crt': good.cert + DAMAGED }, []],
   ['a damaged CRL', { 'ca.crt': good.cert, 'ca.crl': pem('X509 CRL', revocationListDer().subarray(0, 99)) }, []],
-  ['a CA that only HAProxy refuses', { 'ca.crt': pem('CERTIFICATE', UNTERMINATED) }, ['referencedSecrets client-ca']],
-  [
-    'a CRL that only HAProxy refuses',
-    { 'ca.crt': good.cert, 'ca.crl': pem('X509 CRL', UNTERMINATED) },
-    ['referencedSecrets client-ca'],
-  ],
+  ['a CA that only HAProxy refuses', { 'ca.crt': ODD_CA }, ['referencedSecrets client-ca']],
+  ['a CRL that only HAProxy refuses', { 'ca.crt': good.cert, 'ca.crl': ODD_CRL }, ['referencedSecrets client-ca']],
 ])('%s closes its host', async (_title, texts, held) => {
   await open(opaque('client-ca', texts));
   expect([quarantined(), checks]).toEqual([held, 1 + held.length]);
@@ -149,7 +148,7 @@ test('an Ingress that starts to use a damaged CA is denied', async () => {
 
 test.each([
   [DAMAGED, []],
-  [pem('CERTIFICATE', UNTERMINATED), ['referencedConfigMaps ca']],
+  [ODD_CA, ['referencedConfigMaps ca']],
 ])("a Gateway's bad CA closes only its port (%#)", async (text, held) => {
   await open(caConfigMap(text));
   expect(quarantined()).toEqual(held);

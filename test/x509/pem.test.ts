@@ -32,6 +32,6 @@ test.each([
     else if (!isValid) counts.wrong.push(`byte ${bit >> 3}, bit ${bit & 7}`);
   }
   expect(counts.wrong).toEqual([]);
-  // The misses look like BER, which is left to the checker.
-  expect(counts.missed).toBeLessThan(counts.refused / 10);
+  expect(counts.missed).toBe(0);
+  expect(counts.refused).toBeGreaterThan(100);
 });
