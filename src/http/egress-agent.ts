@@ -1,4 +1,5 @@
 import { buildConnector, type Dispatcher, EnvHttpProxyAgent, Pool } from 'undici';
+import { withoutIpAsName } from '../util/proxy-pool.js';
 import { FetchError } from './fetch-text.js';
 
 export interface EgressOptions {
@@ -32,8 +33,11 @@ export function egressAgent({ env, connections, connectMs: timeout, onConnectFai
     proxyTls: connect,
     requestTls: connect,
     factory: (origin, options) =>
-      new Pool(origin, { connections, ...options }).on('connectionError', (url) => onConnectFailure(url.origin)),
-    clientFactory: (origin, options) => new TunnelPool(origin, { ...options, allowH2: false, headersTimeout: timeout }),
+      new Pool(origin, { connections, ...withoutIpAsName(options) }).on('connectionError', (url) =>
+        onConnectFailure(url.origin),
+      ),
+    clientFactory: (origin, options) =>
+      new TunnelPool(origin, { ...withoutIpAsName(options), allowH2: false, headersTimeout: timeout }),
   });
 }
 

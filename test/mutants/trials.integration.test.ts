@@ -24,7 +24,7 @@ it('does not count a finding that also occurs without the mutant', async () => {
 });
 
 it('does not count an engine that cannot be loaded', async () => {
-  expect(await judge(copy, engineTrial({ ...EDGES, replace: '(' }))).toEqual(missed('SyntaxError'));
+  expect(await judge(copy, engineTrial({ ...EDGES, replace: `/(/; ${EDGES.find}` }))).toEqual(missed('SyntaxError'));
 });
 
 it('does not count an exception in the engine', async () => {

@@ -143,7 +143,7 @@ export class ApiClient {
     pool?.dispatcher.close().catch(() => undefined);
     const connectMs = Math.min(CONNECT_MS, this.#answerMs);
     const idleMs = Math.ceil(IDLE_MS * Math.min(1, this.watchMs / ANSWER_MS));
-    const dispatcher = apiDispatcher(tls, this.#proxyUrl, { connectMs, idleMs });
+    const dispatcher = apiDispatcher(this.server, tls, this.#proxyUrl, { connectMs, idleMs });
     this.#pools.set(name, { tls, dispatcher });
     return dispatcher;
   }

@@ -1,5 +1,8 @@
+import { isIP } from 'node:net';
+import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
 import { Agent, type Dispatcher, Pool, ProxyAgent } from 'undici';
 import type { TlsSettings } from './credentials.js';
+import { withoutIpAsName } from '../../util/proxy-pool.js';
 import { messageOf } from '../../util/system-error.js';
 
 export interface PoolTimeouts {
@@ -13,24 +16,40 @@ export interface PoolTimeouts {
  * watches and the renewals of the Lease would share one connection, and a silent one would stall them all.
  */
 export function apiDispatcher(
+  server: string,
   tls: TlsSettings,
   proxyUrl: string | undefined,
   { connectMs: timeout, idleMs }: PoolTimeouts,
 ): Dispatcher {
   const pool = { allowH2: false, keepAliveTimeout: idleMs, keepAliveMaxTimeout: idleMs };
-  const connect = { ...tls, allowH2: false, keepAlive: true, timeout };
+  const connect = { ...verifying(tls.servername, tls), allowH2: false, keepAlive: true, timeout };
   if (proxyUrl === undefined) return new Agent({ ...pool, connect });
-  // Given proxyTls, undici would speak TLS to a SOCKS proxy.
+  // Given proxyTls, undici would speak TLS to a SOCKS proxy. Through one, it always sends a server name.
   if (new URL(proxyUrl).protocol === 'socks5:')
-    return new ProxyAgent({ ...pool, uri: proxyUrl, requestTls: { ...tls, allowH2: false } });
+    return new ProxyAgent({
+      ...pool,
+      uri: proxyUrl,
+      requestTls: verifying(tls.servername ?? new URL(server).hostname, tls),
+    });
   // As in kubectl, an HTTPS proxy is verified with the cluster's settings.
   return new ProxyAgent({
     ...pool,
     uri: proxyUrl,
     requestTls: connect,
     proxyTls: connect,
-    clientFactory: (origin, options) => new TunnelPool(origin, { ...options, allowH2: false, headersTimeout: timeout }),
+    clientFactory: (origin, options) =>
+      new TunnelPool(origin, { ...withoutIpAsName(options), allowH2: false, headersTimeout: timeout }),
   });
+}
+
+/** Node refuses an IP address as the TLS server name. So another name is sent, and the address is still verified. */
+function verifying(
+  name: string | undefined,
+  tls: TlsSettings,
+): TlsSettings & Pick<ConnectionOptions, 'checkServerIdentity'> {
+  const address = name?.replace(/^\[|\]$/g, '') ?? '';
+  if (isIP(address) === 0) return tls;
+  return { ...tls, servername: 'kubernetes', checkServerIdentity: (_, cert) => checkServerIdentity(address, cert) };
 }
 
 /** Turns a socket error into a plain one: undici would reconnect without end to a proxy that hangs up. */

@@ -1,4 +1,6 @@
 import { getEventListeners } from 'node:events';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
@@ -6,6 +8,7 @@ import { ApiClient } from '../../../src/cluster/client/api-client.js';
 import { KubeCluster } from '../../../src/cluster/watch/kube-cluster.js';
 import type { WatchedResource } from '../../../src/config/render-config.js';
 import { FakeApiServer, object, refusal } from '../fake-api-server.js';
+import { until } from '../../support/until.js';
 
 const SECRETS: WatchedResource = {
   alias: 'secrets',
@@ -35,7 +38,7 @@ afterEach(async () => {
   await fake.stop();
 });
 
-/** Listeners, and the signals that AbortSignal.any has made of it: Node keeps these in a set of its own. */
+/** Listeners, and the signals that AbortSignal.any has made of it: Node keeps these in a set until they are collected. */
 function holdersOf(signal: AbortSignal): number {
   const own = Object.getOwnPropertySymbols(signal).find(({ description }) => description === 'kDependantSignals');
   const dependants = own === undefined ? undefined : (signal as unknown as Record<symbol, Set<unknown> | null>)[own];
@@ -46,7 +49,12 @@ it('leaves nothing with a long-lived signal when it has read an object', async (
   fake.lists.push((response) => response.end(JSON.stringify(object('tls', 1))));
   const { signal } = new AbortController();
   expect(await cluster.read([REF], signal)).toEqual([{ ...REF, text: JSON.stringify(object('tls', 1)) }]);
-  expect(holdersOf(signal)).toBe(0);
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc');
+  await until(() => {
+    collect();
+    return holdersOf(signal) === 0;
+  });
 });
 
 it('reads an object until there is an answer, and says meanwhile why there is none', async () => {
