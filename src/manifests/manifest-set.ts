@@ -110,10 +110,9 @@ export class ManifestSet {
       const holders = this.#untoldHolders(key);
       const holds = holders[0] ?? '';
       for (const ignored of holders.slice(1)) {
-        const pair = pairs.get(`${holds}\n${ignored}`) ?? { holds, ignored, objects: [] };
+        const pair = pairs.getOrInsert(`${holds}\n${ignored}`, { holds, ignored, objects: [] });
         const object = this.#delivered.get(key);
         pair.objects.push(object === undefined ? '' : refLabel(object));
-        pairs.set(`${holds}\n${ignored}`, pair);
       }
     }
     return [...pairs.values()];

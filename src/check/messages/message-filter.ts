@@ -129,13 +129,11 @@ class Judge {
   }
 
   private inLines(token: string): boolean {
-    const known = this.found.get(token);
-    if (known !== undefined) return known;
-    const wanted = normalise(token);
-    // U+FFFD stands for bytes that are no text: not what is in the line, whatever the line has.
-    const isThere = wanted !== '' && !wanted.includes('\ufffd') && this.lines.some((line) => occurs(line, wanted));
-    this.found.set(token, isThere);
-    return isThere;
+    return this.found.getOrInsertComputed(token, () => {
+      const wanted = normalise(token);
+      // U+FFFD stands for bytes that are no text: not what is in the line, whatever the line has.
+      return wanted !== '' && !wanted.includes('\ufffd') && this.lines.some((line) => occurs(line, wanted));
+    });
   }
 }
 

@@ -25,8 +25,8 @@ export function ancestorsOf(instance: PolicyInstance): Ancestor[] {
     const isFound = service !== undefined && (target.section === undefined || Boolean(port));
     const problem = isFound ? conflictOf(instance, target) : notFound(target, service !== undefined);
     for (const { gateway } of users.filter((user) => !port || user.port === port.port)) {
-      const problems = ancestors.get(gateway) ?? new Set();
-      ancestors.set(gateway, problem ? problems.add(problem) : problems);
+      const problems = ancestors.getOrInsert(gateway, new Set());
+      if (problem) problems.add(problem);
     }
   }
   return sortBy([...ancestors], ([gateway]) => gateway).map(([gateway, all]) => ({ gateway, detached: [...all] }));

@@ -92,11 +92,8 @@ export class ExactCounts {
   }
 
   #balanceOf(destination: Destination): Balance {
-    let balance = this.#balances.get(destination.route);
-    if (balance === undefined) {
-      balance = { destination, counted: [], reported: [], due: [] };
-      this.#balances.set(destination.route, balance);
-    }
+    const open = (): Balance => ({ destination, counted: [], reported: [], due: [] });
+    const balance = this.#balances.getOrInsertComputed(destination.route, open);
     balance.destination = destination;
     return balance;
   }

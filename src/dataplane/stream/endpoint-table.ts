@@ -113,9 +113,8 @@ export async function unpackEndpoints(packed: Buffer): Promise<EndpointTable> {
   const table = new Map<string, Set<string>>();
   for (const [namespace, service, addresses] of rows) {
     for (const key of [namespace, `${namespace}/${service}`]) {
-      const known = table.get(key) ?? new Set();
+      const known = table.getOrInsert(key, new Set());
       for (const address of addresses) known.add(address);
-      table.set(key, known);
     }
   }
   return table;

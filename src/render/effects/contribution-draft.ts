@@ -39,11 +39,7 @@ class ContributionDraft implements Contributions {
 
   winner(cell: string, key: string): Contribution | undefined {
     const place = cell + SEPARATOR + key;
-    const cached = this.#winners.get(place);
-    if (cached !== undefined || this.#winners.has(place)) return cached;
-    const found = winnerIn(this.#entries, cell, key);
-    this.#winners.set(place, found);
-    return found;
+    return this.#winners.getOrInsertComputed(place, () => winnerIn(this.#entries, cell, key));
   }
 
   winners(cell: string): readonly Contribution[] {

@@ -29,11 +29,9 @@ export class FreshContributions implements Contributions {
   }
 
   winners(cell: string): readonly Contribution[] {
-    const held = this.#ordered.get(cell);
-    if (held !== undefined) return held;
-    const winners = sortedEntries(this.#cells.get(cell) ?? new Map<string, Contribution>()).map(([, winner]) => winner);
-    this.#ordered.set(cell, winners);
-    return winners;
+    return this.#ordered.getOrInsertComputed(cell, () =>
+      sortedEntries(this.#cells.get(cell) ?? new Map<string, Contribution>()).map(([, winner]) => winner),
+    );
   }
 
   first(cell: string): Contribution | undefined {
@@ -101,9 +99,7 @@ export class FreshContributions implements Contributions {
   #insert(contribution: Contribution, before: Contribution | undefined): Contribution {
     const { cell, key } = contribution;
     if (before !== undefined) return this.#contend(contribution, before);
-    let keys = this.#cells.get(cell);
-    if (keys === undefined) this.#cells.set(cell, (keys = new Map<string, Contribution>()));
-    keys.set(key, contribution);
+    this.#cells.getOrInsertComputed(cell, () => new Map()).set(key, contribution);
     return contribution;
   }
 

@@ -43,11 +43,7 @@ export class GroupDrafts {
 
   /** Creates the group's draft on first use. */
   draft(group: string): GroupDraft {
-    const existing = this.#drafts.get(group);
-    if (existing !== undefined) return existing;
-    const draft = new GroupDraft(this.#base(group), this.isInForce);
-    this.#drafts.set(group, draft);
-    return draft;
+    return this.#drafts.getOrInsertComputed(group, () => new GroupDraft(this.#base(group), this.isInForce));
   }
 
   /** The rank conflicts in the selected groups. What `previous` has is not at fault. */

@@ -28,11 +28,7 @@ export function renderedResources(outputs: Outputs, allowed: ApplySettings): rea
 }
 
 function documentsOf(node: ChunkNode, allowed: ApplySettings): readonly ResourceDocument[] {
-  const cached = parsed.get(node);
-  if (cached !== undefined) return cached;
-  const documents = readDocuments(node.text, allowed);
-  parsed.set(node, documents);
-  return documents;
+  return parsed.getOrInsertComputed(node, () => readDocuments(node.text, allowed));
 }
 
 function writerOf(node: ChunkNode): Writer {

@@ -26,8 +26,7 @@ class PrefixCache {
   constructor(private readonly kind: string) {}
 
   of(first: string, second: string): string {
-    let group = this.#prefixes.get(first);
-    if (group === undefined) this.#prefixes.set(first, (group = new Map<string, string>()));
+    const group = this.#prefixes.getOrInsertComputed(first, () => new Map());
     let prefix = group.get(second);
     if (prefix === undefined) {
       if (group.size >= MAX_PREFIXES) group.clear();

@@ -139,10 +139,9 @@ export class QuarantineManager {
     for (const fault of failure.faults) {
       if (fault.instance === undefined) throw failure;
       const ref = objectOfInstance(fault.instance);
-      const found = byObject.get(refKey(ref)) ?? { ref, faults: [], reads: [] };
+      const found = byObject.getOrInsert(refKey(ref), { ref, faults: [], reads: [] });
       found.faults.push(fault);
       found.reads.push(...(session.failedReads.get(instanceKey(fault.instance)) ?? []), ...session.ownerReads(ref));
-      byObject.set(refKey(ref), found);
     }
     this.contents.noteFaults(
       session,

@@ -14,12 +14,6 @@ import type { RenderState } from '../session/render-state.js';
 import { type Fallback, lastAccepted, type ListFallbacks } from './fallbacks.js';
 import { RetryQueue } from './retry-queue.js';
 
-export function addEdit(byAlias: Map<string, ObjectEdit[]>, alias: string, edit: ObjectEdit): void {
-  const edits = byAlias.get(alias);
-  if (edits === undefined) byAlias.set(alias, [edit]);
-  else edits.push(edit);
-}
-
 interface Entry extends ObjectRef {
   readonly uid: string | undefined;
   readonly faults: readonly string[];
@@ -225,7 +219,7 @@ export class Quarantine {
         name: ref.name,
         object: entry === undefined ? find(ref) : entry.served?.object,
       };
-      addEdit(byAlias, ref.alias, edit);
+      byAlias.getOrInsert(ref.alias, []).push(edit);
     }
     return byAlias;
   }

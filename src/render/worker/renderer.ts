@@ -14,7 +14,7 @@ import { type Answer, type Need, RenderSuspended } from '../protocol/need.js';
 import { flatDigest, flatFiles, type Outputs, outputsDigest, sameChecked, sameOutputs } from '../output/output-tree.js';
 import type { Accepted, EffectNews, ReconcileReply, ThreadApi, ThreadStatus } from '../protocol/messages.js';
 import type { ObjectChange, ObjectRef, StoredQuarantine } from '../protocol/objects.js';
-import { addEdit, type Quarantine } from '../quarantine/quarantine.js';
+import { type Quarantine } from '../quarantine/quarantine.js';
 import { QuarantineManager, ReconcileRender } from '../quarantine/quarantine-manager.js';
 import { RenderTimeout } from './render-timeout.js';
 import { instancesOf, readsOf } from './render-report.js';
@@ -384,7 +384,7 @@ function mergedEdits(changes: readonly StoreChange[], quarantine: Quarantine): M
   }
   const edits = new Map<string, ObjectEdit[]>();
   for (const { alias, namespace, name, after } of last.values()) {
-    addEdit(edits, alias, { namespace, name, object: after });
+    edits.getOrInsert(alias, []).push({ namespace, name, object: after });
   }
   return edits;
 }

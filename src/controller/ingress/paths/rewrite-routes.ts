@@ -21,11 +21,8 @@ export function rewriteRouter(
   const byPath = new Map<string, HostRoute[]>();
   const candidates = (host: string, path: PathMatch): HostRoute[] => {
     const key = `${host} ${path.type} ${path.value}`;
-    const routes = byHost.get(host) ?? hostRoutes(instance, plan, host);
-    const found = byPath.get(key) ?? routesFor(routes, path);
-    byHost.set(host, routes);
-    byPath.set(key, found);
-    return found;
+    const routes = byHost.getOrInsertComputed(host, () => hostRoutes(instance, plan, host));
+    return byPath.getOrInsertComputed(key, () => routesFor(routes, path));
   };
   const moves = movesOf(instance, plan);
   return (host, index, step) => {
