@@ -175,7 +175,7 @@ describe('what is asked', () => {
 describe('a sibling', () => {
   const endless: Answer = (response) => {
     response.writeHead(200);
-    const more = (): boolean => response.write('ok'.repeat(1_000), () => void (response.destroyed || more()));
+    const more = (): boolean => response.write('ok'.repeat(1_000), (error) => void (error ?? more()));
     more();
   };
 

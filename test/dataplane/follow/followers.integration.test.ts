@@ -34,7 +34,7 @@ describe('a follower', () => {
   });
 
   const endless: Answer = (response) => {
-    const more = (): boolean => response.write(' '.repeat(1_000), () => void (response.destroyed || more()));
+    const more = (): boolean => response.write(' '.repeat(1_000), (error) => void (error ?? more()));
     more();
   };
   const wanted = JSON.stringify({ digest: WANTED });
