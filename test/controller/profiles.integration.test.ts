@@ -86,7 +86,7 @@ describe('a profile', () => {
       await open([...base, site('a', 'web', { 'rate-limit-rps': '5' })], {}, { extends: 'shipped-current', outputs }),
     );
     expect([...sections.keys()]).toEqual(['', 'main', 'a_web_web_80']);
-    expect(sections.get('a_web_web_80')?.lines).toContainEqual(expect.stringMatching(/^ {2}stick-table /));
+    expect(sections.get('a_web_web_80')?.lines[2]).toMatch(/^ {2}stick-table /);
   });
 });
 
