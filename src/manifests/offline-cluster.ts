@@ -24,7 +24,7 @@ export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'rea
 
   apply(changes: readonly ObjectChange[]): void {
     for (const change of changes) {
-      const objects = this.#byAlias.getOrInsert(change.alias, new Map());
+      const objects = this.#byAlias.getOrInsertComputed(change.alias, () => new Map());
       if (change.text === undefined) objects.delete(keyOf(change));
       else objects.set(keyOf(change), change);
     }

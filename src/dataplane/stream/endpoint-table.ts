@@ -113,7 +113,7 @@ export async function unpackEndpoints(packed: Buffer): Promise<EndpointTable> {
   const table = new Map<string, Set<string>>();
   for (const [namespace, service, addresses] of rows) {
     for (const key of [namespace, `${namespace}/${service}`]) {
-      const known = table.getOrInsert(key, new Set());
+      const known = table.getOrInsertComputed(key, () => new Set());
       for (const address of addresses) known.add(address);
     }
   }

@@ -53,7 +53,7 @@ export class FreshContributions implements Contributions {
     if (before.length === 0) return this.#insertAll(after);
     const first = new Map<string, Map<string, Contribution | undefined>>();
     const note = ({ cell, key }: Contribution): void => {
-      const keys = first.getOrInsert(cell, new Map());
+      const keys = first.getOrInsertComputed(cell, () => new Map());
       if (!keys.has(key)) keys.set(key, this.winner(cell, key));
     };
     for (const contribution of before) {

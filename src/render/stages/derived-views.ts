@@ -25,7 +25,7 @@ export class DerivedViews {
   constructor(private readonly host: ViewsHost) {}
 
   note({ alias, namespace, name }: ObjectRef): void {
-    const refs = this.#dirty.getOrInsert(alias, new Map());
+    const refs = this.#dirty.getOrInsertComputed(alias, () => new Map());
     refs.set(identityKey(alias, namespace, name), { alias, namespace, name });
   }
 
