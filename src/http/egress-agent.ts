@@ -65,7 +65,7 @@ function isEncoded(url: string): boolean {
   }
 }
 
-/** Names the proxy in its failures. With a socket's own error, undici would reconnect without end to a proxy that hangs up. */
+/** Names the proxy in its failures. */
 class TunnelPool extends Pool {
   override async connect(options: Dispatcher.ConnectOptions): Promise<Dispatcher.ConnectData> {
     const tunnel = await super.connect(options).catch(({ code = 'no answer' }: { readonly code?: string }) => {

@@ -5,6 +5,22 @@ export function orTimeout(caller: AbortSignal, ms: number): AbortSignal {
   return AbortSignal.any([caller, AbortSignal.timeout(Math.max(0, Math.ceil(ms)))]);
 }
 
+/** Like `orTimeout`, for a caller that shows the signal's reason, which names the limit. */
+export async function withTimeout<T>(
+  limitMs: number,
+  work: (signal: AbortSignal) => Promise<T>,
+  outer?: AbortSignal,
+): Promise<T> {
+  outer?.throwIfAborted();
+  const bound = new AbortController();
+  const timer = setTimeout(() => bound.abort(new Error(`no answer within ${Math.round(limitMs)} ms`)), limitMs);
+  try {
+    return await work(outer === undefined ? bound.signal : AbortSignal.any([outer, bound.signal]));
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 /** Waits for the work. Returns false if the signal aborts first. */
 export async function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return false;

@@ -52,7 +52,7 @@ function verifying(
   return { ...tls, servername: 'kubernetes', checkServerIdentity: (_, cert) => checkServerIdentity(address, cert) };
 }
 
-/** Turns a socket error into a plain one: undici would reconnect without end to a proxy that hangs up. */
+/** Names the proxy in its failures. */
 class TunnelPool extends Pool {
   override async connect(options: Dispatcher.ConnectOptions): Promise<Dispatcher.ConnectData> {
     try {

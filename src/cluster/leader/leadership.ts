@@ -4,7 +4,8 @@ import { microTime } from '../client/micro-time.js';
 import { messageOf } from '../../util/system-error.js';
 import { Notifier } from '../../util/notifier.js';
 import { type Candidate, HEALTHY_CANDIDATE } from './candidate.js';
-import { type Annotations, LeaseClient, type LeaseClientOptions, type LeaseSpec, withTimeout } from './lease-client.js';
+import { type Annotations, LeaseClient, type LeaseClientOptions, type LeaseSpec } from './lease-client.js';
+import { withTimeout } from '../../util/limited-signal.js';
 
 export interface LeadershipTiming {
   /** Other processes take the Lease when it has not changed for this long. */

@@ -1,5 +1,6 @@
 import type { ApiCall, ApiClient } from '../client/api-client.js';
 import { hasStatus, ignoreMissing } from '../client/api-error.js';
+import { withTimeout } from '../../util/limited-signal.js';
 
 export interface LeaseSpec {
   readonly holderIdentity?: string;
@@ -102,20 +103,5 @@ export class LeaseClient {
 
   get #path(): string {
     return `${this.#collectionPath}/${encodeURIComponent(this.options.name)}`;
-  }
-}
-
-export async function withTimeout<T>(
-  limitMs: number,
-  work: (signal: AbortSignal) => Promise<T>,
-  outer?: AbortSignal,
-): Promise<T> {
-  outer?.throwIfAborted();
-  const bound = new AbortController();
-  const timer = setTimeout(() => bound.abort(new Error(`no answer within ${Math.round(limitMs)} ms`)), limitMs);
-  try {
-    return await work(outer === undefined ? bound.signal : AbortSignal.any([outer, bound.signal]));
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -12,7 +12,7 @@ import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
 import { runSyncLoop } from '../../util/sync-loop.js';
-import { withTimeout } from './lease-client.js';
+import { withTimeout } from '../../util/limited-signal.js';
 
 const zip = promisify(gzip);
 const unzip = promisify(gunzip);

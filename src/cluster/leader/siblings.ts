@@ -1,11 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
 import { Agent } from 'undici';
-import { orTimeout, within } from '../../util/limited-signal.js';
+import { orTimeout, within, withTimeout } from '../../util/limited-signal.js';
 import type { ApiClient } from '../client/api-client.js';
 import { endpointSlices, originOf } from '../client/endpoint-slices.js';
 import { messageOf } from '../../util/system-error.js';
-import { withTimeout } from './lease-client.js';
 
 export interface SiblingOptions {
   readonly client: Pick<ApiClient, 'json'>;
