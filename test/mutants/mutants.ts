@@ -121,8 +121,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'rank is ignored',
     file: 'render/effects/contribution.js',
-    find: "rank === '' ? '1' : `0${rank}`",
-    replace: "'1'",
+    find: 'if (a.rank !== b.rank)',
+    replace: 'if ((a.rank === undefined) !== (b.rank === undefined))',
     seed: 1005,
   },
   {
@@ -142,8 +142,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'the last call of an owner wins instead of the first',
     file: 'render/effects/contribution.js',
-    find: "String(call).padStart(7, '0')",
-    replace: 'String(9999999 - call)',
+    find: '(a.call ?? 0) - (b.call ?? 0)',
+    replace: '(b.call ?? 0) - (a.call ?? 0)',
   },
   {
     what: 'a winner replaced by another is not told to readers',

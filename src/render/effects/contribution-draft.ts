@@ -1,11 +1,12 @@
 import type { Map as ImmutableMap } from 'immutable';
-import { type BTree, SEPARATOR } from '../../store/snapshot.js';
-import { type Contribution, entryKey, isRanked, sameContribution, sameWinner } from './contribution.js';
+import { SEPARATOR } from '../../store/snapshot.js';
+import { type Contribution, isRanked, sameContribution, sameWinner } from './contribution.js';
 import { FreshContributions } from './fresh-contributions.js';
 import {
   type WinnerChange,
   type ContributionIndex,
   type Contributions,
+  type Entries,
   winnerIn,
   firstIn,
   winnersIn,
@@ -18,7 +19,7 @@ export function contributionsOver(base: ContributionIndex): Contributions {
 
 /** A private copy of a non-empty index. The base is never modified. */
 class ContributionDraft implements Contributions {
-  readonly #entries: BTree<Contribution>;
+  readonly #entries: Entries;
   #counts: ImmutableMap<string, number>;
   /** Caches winners by cell and key, because a lookup in the tree costs more than most templates. */
   readonly #winners = new Map<string, Contribution | undefined>();
@@ -55,17 +56,17 @@ class ContributionDraft implements Contributions {
   }
 
   has(contribution: Contribution): boolean {
-    return this.#entries.has(entryKey(contribution));
+    return this.#entries.has(contribution);
   }
 
   replace(before: readonly Contribution[], after: readonly Contribution[]): readonly WinnerChange[] {
     const touched = touchedKeys(before, after);
     const winners = touched.map(({ cell, key }) => this.winner(cell, key));
     before.forEach((contribution, at) => {
-      if (!sameAt(contribution, after[at])) this.#entries.delete(entryKey(contribution));
+      if (!sameAt(contribution, after[at])) this.#entries.delete(contribution);
     });
     after.forEach((contribution, at) => {
-      if (!sameAt(contribution, before[at])) this.#entries.set(entryKey(contribution), contribution);
+      if (!sameAt(contribution, before[at])) this.#entries.set(contribution, contribution);
     });
     return touched.flatMap((contribution, at) => this.#change(contribution, winners[at]));
   }

@@ -1,6 +1,12 @@
 import { Map as ImmutableMap } from 'immutable';
-import { type BTree, emptyTree, SEPARATOR } from '../../store/snapshot.js';
-import type { Contribution } from './contribution.js';
+import { BTree, SEPARATOR } from '../../store/snapshot.js';
+import { compareEntries, type Contribution, type EntryPlace } from './contribution.js';
+
+export type Entries = InstanceType<typeof BTree<EntryPlace, Contribution>>;
+
+export function emptyEntries(): Entries {
+  return new BTree<EntryPlace, Contribution>(undefined, compareEntries);
+}
 
 /** The winner of one cell and key, before and after a change. */
 export interface WinnerChange {
@@ -16,13 +22,13 @@ export interface WinnerChange {
  * the next one without executing anything.
  */
 export interface ContributionIndex {
-  readonly entries: BTree<Contribution>;
+  readonly entries: Entries;
   /** Number of keys by cell: what `shared.count` reads in O(1). Persistent, because there can be a cell per object. */
   readonly counts: ImmutableMap<string, number>;
 }
 
 export function emptyIndex(): ContributionIndex {
-  return { entries: emptyTree(), counts: ImmutableMap() };
+  return { entries: emptyEntries(), counts: ImmutableMap() };
 }
 
 /** A session's mutable view of one ContributionIndex. */
@@ -44,29 +50,27 @@ export interface Contributions {
   toIndex(): ContributionIndex;
 }
 
-export function winnerIn(entries: BTree<Contribution>, cell: string, key: string): Contribution | undefined {
-  const found = entries.getPairOrNextHigher(`${cell}${SEPARATOR}${key}${SEPARATOR}`)?.[1];
+export function winnerIn(entries: Entries, cell: string, key: string): Contribution | undefined {
+  const found = entries.getPairOrNextHigher({ cell, key })?.[1];
   return found !== undefined && found.cell === cell && found.key === key ? found : undefined;
 }
 
 /** The winner of the cell's first key. */
-export function firstIn(entries: BTree<Contribution>, cell: string): Contribution | undefined {
-  const found = entries.getPairOrNextHigher(cell + SEPARATOR)?.[1];
+export function firstIn(entries: Entries, cell: string): Contribution | undefined {
+  const found = entries.getPairOrNextHigher({ cell, key: '' })?.[1];
   return found?.cell === cell ? found : undefined;
 }
 
 /** Winners of a cell in key order. */
-export function winnersIn(entries: BTree<Contribution>, cell: string): readonly Contribution[] {
+export function winnersIn(entries: Entries, cell: string): readonly Contribution[] {
   const winners: Contribution[] = [];
-  const start = cell + SEPARATOR;
-  entries.forRange(start, `${cell}\u0001`, false, (_, contribution) => {
+  entries.forRange({ cell, key: '' }, { cell: cell + SEPARATOR, key: '' }, false, (_, contribution) => {
     if (winners.at(-1)?.key !== contribution.key) winners.push(contribution);
   });
   return winners;
 }
 
 /** All contributions to one key, the winner first. */
-export function contenders(entries: BTree<Contribution>, cell: string, key: string): readonly Contribution[] {
-  const start = `${cell}${SEPARATOR}${key}`;
-  return entries.getRange(start + SEPARATOR, `${start}\u0001`).map((pair) => pair[1]);
+export function contenders(entries: Entries, cell: string, key: string): readonly Contribution[] {
+  return entries.getRange({ cell, key }, { cell, key: key + SEPARATOR }).map((pair) => pair[1]);
 }

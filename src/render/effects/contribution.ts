@@ -1,6 +1,5 @@
 import { selectKey } from '../protocol/keys.js';
 import { type JsonBudget, makesJson, sameJson } from '../../store/json-value.js';
-import { SEPARATOR } from '../../store/snapshot.js';
 
 /**
  * A keyed contribution of one instance: a publication, or a line for `shared.unique`. It includes its owner and call
@@ -73,11 +72,21 @@ export function isRanked(contribution: Contribution | undefined): boolean | unde
   return contribution && contribution.rank !== '';
 }
 
+/** A place in the index. Without a rank, it comes before all contributions to its key. */
+export type EntryPlace = Pick<Contribution, 'cell' | 'key'> & Partial<Pick<Contribution, 'rank' | 'owner' | 'call'>>;
+
 /**
- * The sort key in the index, where the first entry of a cell and key wins: ranked before unranked (`0rank` sorts before
- * `1`), then by rank, owner and call index.
+ * The order of the index, where the first entry of a cell and key wins: ranked before unranked, then by rank, owner and
+ * call index. A contribution is its own key there, because a joined string would take more memory than all the rest.
  */
-export function entryKey({ cell, key, rank, owner, call }: Contribution): string {
-  const ordered = rank === '' ? '1' : `0${rank}`;
-  return [cell, key, ordered, owner, String(call).padStart(7, '0')].join(SEPARATOR);
+export function compareEntries(a: EntryPlace, b: EntryPlace): number {
+  if (a.cell !== b.cell) return a.cell < b.cell ? -1 : 1;
+  if (a.key !== b.key) return a.key < b.key ? -1 : 1;
+  if (a.rank !== b.rank) return a.rank === undefined || (b.rank !== undefined && precedes(a.rank, b.rank)) ? -1 : 1;
+  if (a.owner !== b.owner) return (a.owner ?? '') < (b.owner ?? '') ? -1 : 1;
+  return (a.call ?? 0) - (b.call ?? 0);
+}
+
+function precedes(rank: string, other: string): boolean {
+  return other === '' || (rank !== '' && rank < other);
 }

@@ -1,8 +1,8 @@
 import { Map as ImmutableMap } from 'immutable';
 import { once } from '../../graph/once.js';
-import { emptyTree, SEPARATOR } from '../../store/snapshot.js';
-import { type Contribution, entryKey, isRanked, sameWinner } from './contribution.js';
-import type { ContributionIndex, Contributions, WinnerChange } from './contribution-index.js';
+import { SEPARATOR } from '../../store/snapshot.js';
+import { compareEntries, type Contribution, isRanked, sameWinner } from './contribution.js';
+import { type ContributionIndex, type Contributions, emptyEntries, type WinnerChange } from './contribution-index.js';
 
 /** The contributions to one key, the winner first. */
 type Contenders = Contribution[];
@@ -108,8 +108,7 @@ export class FreshContributions implements Contributions {
     if (isRanked(contribution) !== isRanked(before)) this.mixed.set(cell + SEPARATOR + key, contribution);
     const contenders = this.#contended.get(cell + SEPARATOR + key) ?? [before];
     // Search from the end, because a cold render inserts in canonical order.
-    const place = entryKey(contribution);
-    contenders.splice(contenders.findLastIndex((other) => entryKey(other) < place) + 1, 0, contribution);
+    contenders.splice(contenders.findLastIndex((other) => compareEntries(other, contribution) < 0) + 1, 0, contribution);
     this.#setContenders(cell, key, contenders);
     const [winner = contribution] = contenders;
     return winner;
@@ -135,12 +134,12 @@ export class FreshContributions implements Contributions {
   }
 
   #buildIndex(): ContributionIndex {
-    const entries = emptyTree<Contribution>();
+    const entries = emptyEntries();
     const counts = new Map<string, number>();
     for (const [cell, keys] of sortedEntries(this.#cells)) {
       if (keys.size > 0) counts.set(cell, keys.size);
       for (const [key] of sortedEntries(keys))
-        for (const contribution of this.contenders(cell, key)) entries.set(entryKey(contribution), contribution);
+        for (const contribution of this.contenders(cell, key)) entries.set(contribution, contribution);
     }
     return { entries, counts: ImmutableMap(counts) };
   }
