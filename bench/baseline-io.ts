@@ -14,6 +14,7 @@ export interface PlainStore {
 export interface Published {
   readonly rank: string;
   readonly value: unknown;
+  readonly item: StoredObject | undefined;
 }
 
 /** What the components of one group have written. */
@@ -35,6 +36,9 @@ const NONE: readonly StoredObject[] = Object.freeze([]);
 
 /** Reads and effects without any bookkeeping: plain Maps, values as they are given. */
 export class BaselineIo implements TemplateIo {
+  /** The object whose instance is running. */
+  item: StoredObject | undefined;
+
   constructor(
     private readonly stores: ReadonlyMap<string, PlainStore>,
     private readonly groups: Map<string, Cells>,
@@ -61,7 +65,7 @@ export class BaselineIo implements TemplateIo {
   publish(cell: string, key: string, value: unknown, rank = ''): void {
     const keys = cellOf(this.own?.publications, cell);
     const winner = keys.get(key);
-    if (winner === undefined || beats(rank, winner.rank)) keys.set(key, { rank, value });
+    if (winner === undefined || beats(rank, winner.rank)) keys.set(key, { rank, value, item: this.item });
   }
 
   unique(cell: string, key: string, text: string): void {

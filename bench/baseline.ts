@@ -93,11 +93,22 @@ function runComponent(
     for (const item of stores.get(source)?.list ?? []) {
       if (gates?.some((path) => pathExists(item, path)) === false) continue;
       const { namespace, name } = identityOf(item);
+      if (component.whenPublished?.some((cell) => hasPublished(groups, cell, item)) === false) continue;
+      io.item = item;
       const renderSubject = Object.freeze({ alias: source, namespace, name });
       const text = host.run(component.template, component.kind, { item, source, props: NO_PROPS, renderSubject }, io);
       if (text.trim() !== '') group.text += text.endsWith('\n') ? text : `${text}\n`;
     }
   }
+}
+
+function hasPublished(groups: ReadonlyMap<string, Cells>, cell: string, item: StoredObject): boolean {
+  return groups.values().some(({ publications }) =>
+    publications
+      .get(cell)
+      ?.values()
+      .some((one) => one.item === item),
+  );
 }
 
 function renderOutput(

@@ -1,6 +1,7 @@
 import { CLUSTER_SCOPED } from '../resources/cluster-scoped.js';
 import { MAIN_FILE } from '../render-config.js';
 import { type Diagnostics, type FieldPath, hintFor, nearest } from '../mistakes/diagnostics.js';
+import { checkFollowers } from './follower-checks.js';
 import { groupCircles } from './group-circles.js';
 import { checkProjections } from './projection-checks.js';
 import { type ConfigDocument, shown } from '../schema/schema.js';
@@ -52,6 +53,7 @@ export function crossCheck({ spec }: ConfigDocument, names: KnownNames, diagnost
   checkComponents(spec, names, diagnostics);
   checkOwners(spec, diagnostics);
   checkProjections(spec.components, diagnostics);
+  checkFollowers(spec.components, diagnostics);
   checkGroups(spec, diagnostics);
   checkOutputs(spec, names, diagnostics);
   checkApply(spec, diagnostics);

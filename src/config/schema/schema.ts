@@ -180,6 +180,10 @@ const component = z.strictObject({
     .min(1, 'is empty, so the component would never run; name a path or leave the field out')
     .max(16, 'has more than 16 paths')
     .optional(),
+  whenPublished: z
+    .array(text)
+    .min(1, 'is empty, so the component would never run; name a cell or leave the field out')
+    .optional(),
 });
 
 const output = z.strictObject({

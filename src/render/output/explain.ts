@@ -69,10 +69,11 @@ interface Instance {
   readonly owner: string;
 }
 
-/** A resource projection counts as the object's instance only while it publishes that object. */
+/** A resource projection counts as the object's instance only while it publishes that object, and one with `whenPublished` while it runs. */
 function instanceOf(state: RenderState, component: ComponentSpec, ref: ObjectRef): Instance | undefined {
   const { name, group } = component;
   const owner = instanceKeyOf(name, ref);
+  if (component.whenPublished && nodeByKey(state.generation, owner) === undefined) return undefined;
   if (!isProjection(component)) return { name, group, key: owner, owner };
   const key = instanceKeyOf(name, { alias: ref.alias, namespace: '', name: '' });
   const [published] = (nodeByKey(state.generation, key)?.value as InstanceResult | undefined)?.publications ?? [];

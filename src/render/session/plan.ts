@@ -9,6 +9,14 @@ export interface GatedComponent {
   readonly paths: readonly Path[];
 }
 
+/** A component with `whenPublished`. */
+export interface Follower {
+  readonly spec: ComponentSpec;
+  readonly wave: number;
+  /** The components of the groups that it consumes. */
+  readonly producers: readonly string[];
+}
+
 /** What the configuration determines for every render: which component runs for which source, and in which wave. */
 export interface RenderPlan extends GroupPlan {
   readonly config: RenderConfig;
@@ -18,6 +26,8 @@ export interface RenderPlan extends GroupPlan {
   readonly always: ReadonlyMap<string, readonly ComponentSpec[]>;
   /** By alias: the components that run only for objects with one of their paths. */
   readonly gated: ReadonlyMap<string, readonly GatedComponent[]>;
+  /** By component: those that its publications can activate. */
+  readonly followers: ReadonlyMap<string, readonly Follower[]>;
   /** The aliases whose stores hold only references. */
   readonly onDemand: ReadonlySet<string>;
   /** The aliases of resources that may be absent from the cluster. */
@@ -54,8 +64,9 @@ export function planRender(config: RenderConfig): RenderPlan {
     config,
     components: new Map(config.components.map((component) => [component.name, component])),
     bySource: componentsBySource(fixed),
-    always: componentsBySource(fixed.filter(({ whenAnyPathExists }) => whenAnyPathExists === undefined)),
+    always: componentsBySource(fixed.filter((component) => !isGated(component) && !component.whenPublished)),
     gated: gatedBySource(fixed),
+    followers: followersByProducer(config.components, plan),
     onDemand: new Set(config.watchedResources.filter(isOnDemand).map(({ alias }) => alias)),
     optional,
     needs: new Map(config.components.flatMap((component) => needsOf(component, optional))),
@@ -132,6 +143,17 @@ function groupsWaitedFor(components: readonly ComponentSpec[]): ReadonlySet<stri
 function gatedBySource(components: readonly ComponentSpec[]): Map<string, GatedComponent[]> {
   const gated = componentsBySource(components.filter(isGated));
   return new Map([...gated].map(([source, list]) => [source, list.map(gatedComponent)]));
+}
+
+function followersByProducer(components: readonly ComponentSpec[], { groups }: GroupPlan): Map<string, Follower[]> {
+  const byProducer = new Map<string, Follower[]>();
+  for (const spec of components.filter(({ whenPublished }) => whenPublished !== undefined)) {
+    const consumed = [...spec.consumes, ...spec.optionalConsumes];
+    const producers = components.filter(({ group }) => consumed.includes(group)).map(({ name }) => name);
+    const follower = { spec, wave: groups.get(spec.group)?.wave ?? 0, producers };
+    for (const producer of producers) byProducer.getOrInsert(producer, []).push(follower);
+  }
+  return byProducer;
 }
 
 function isGated({ whenAnyPathExists }: ComponentSpec): boolean {

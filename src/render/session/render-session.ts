@@ -11,6 +11,7 @@ import type { ChunkTree } from '../output/chunk-tree.js';
 import type { Contribution } from '../effects/contribution.js';
 import { Demand } from '../stages/demand.js';
 import { DerivedViews, type ViewsHost } from '../stages/derived-views.js';
+import { Followers } from '../stages/followers.js';
 import type { InstanceResult } from '../stages/instance-result.js';
 import { InstanceRunner, type Pacer } from '../stages/instance-runner.js';
 import { clockKey, CONTEXT_KEY, instanceKey, isInstanceKey, parseInstanceKey } from '../protocol/keys.js';
@@ -63,6 +64,7 @@ export class RenderSession {
   readonly #bindings: Bindings;
   readonly #views: DerivedViews;
   readonly #activation: Activation;
+  readonly #followers: Followers;
   #context: RenderConfig['extraContext'];
   /** Whether an instance may have read a binding or a derived view in this session. */
   #hasViewReaders = false;
@@ -94,6 +96,7 @@ export class RenderSession {
     this.#bindings = new Bindings(plan, base, stages);
     this.#views = new DerivedViews(stages);
     this.#activation = new Activation(stages);
+    this.#followers = new Followers(plan, stages);
     this.demand = new Demand(plan, {
       bindings: this.#bindings,
       activation: this.#activation,
@@ -364,6 +367,7 @@ export class RenderSession {
 
   #runWave(number: number): void {
     this.#results.beginWave(number);
+    this.#followers.settle(number);
     this.#runner.run(this.#pending.waves[number] as PendingWave, this.#install);
     this.#refuse(this.#results.rankFaults(number));
     this.#results.endWave(number);
@@ -397,6 +401,7 @@ export class RenderSession {
   readonly #install = (change: ChangedInstance): void => {
     const { instance } = change;
     if (instance.wave === DERIVE_WAVE) this.#views.note(instance.subject.ref);
+    this.#followers.note(change);
     this.#results.install(change);
   };
 
@@ -439,7 +444,7 @@ export class RenderSession {
     const { groups, effects, files } = this.#results;
     return sealed({
       generation: this.graph.toGeneration(),
-      gatedInstances: this.#origin.gatedInstances + this.#activation.gained,
+      gatedInstances: this.#origin.gatedInstances + this.#activation.gained + this.#followers.gained,
       snapshots: this.#snapshots.all,
       contents: this.#contents.all,
       clock: this.#clock.reads,

@@ -22,7 +22,7 @@ import type { ObjectRef } from '../protocol/objects.js';
  */
 export interface RenderState {
   readonly generation: Generation;
-  /** Active instances of components with `whenAnyPathExists`. */
+  /** Active instances of components with `whenAnyPathExists` or `whenPublished`. */
   readonly gatedInstances: number;
   /**
    * By alias: the objects that were rendered, with quarantined ones replaced. A derivable alias holds the derived view,
