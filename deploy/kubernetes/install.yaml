@@ -466,6 +466,12 @@ spec:
                         items:
                           type: string
                         nullable: true
+                      whenPublished:
+                        minItems: 1
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"
@@ -815,6 +821,16 @@ metadata:
   labels:
     app.kubernetes.io/name: rendergate
 ---
+# If this is created again, as after a rollback to 0.7.0, the hosts that are shared by then are adopted.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: rendergate-hosts
+  namespace: rendergate
+  labels:
+    hosts.rendergate.dev/delegate: install
+    app.kubernetes.io/name: rendergate
+---
 # The server's service account and permissions.
 apiVersion: v1
 kind: ServiceAccount
@@ -1101,6 +1117,7 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - configmaps
       - services
     verbs:
       - get
@@ -1110,6 +1127,7 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - configmaps
       - services
     verbs:
       - get
@@ -1293,6 +1311,8 @@ rules:
       - configmaps
     resourceNames:
       - rendergate-config
+      - adopted-hosts
+      - rendergate-hosts
     verbs:
       - get
   - apiGroups:

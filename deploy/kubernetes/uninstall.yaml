@@ -158,6 +158,12 @@ metadata:
 apiVersion: v1
 kind: ConfigMap
 metadata:
+  name: rendergate-hosts
+  namespace: rendergate
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
   name: rendergate-gateways
   namespace: rendergate
 ---
@@ -176,6 +182,12 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: rendergate-applied
+  namespace: rendergate
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: adopted-hosts
   namespace: rendergate
 ---
 apiVersion: v1

@@ -2,6 +2,7 @@
 import { groupOf } from '../cluster/client/api-group.js';
 import { ROUTE_REPORTS } from '../cluster/reports/report-object.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { HOST_OWNERSHIP } from '../config/shipped-contract.js';
 import { CONFIG_MAP } from './config-map.js';
 import { type InstallOptions, type Manifest, metadata, NAME } from './manifest.js';
 import { hasProxy } from './proxy.js';
@@ -51,7 +52,12 @@ export const OPERATOR_CLUSTER_RULES = [
 export const OPERATOR_RULES = [
   { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
   { apiGroups: [''], resources: ['pods/proxy'], verbs: ['get'] },
-  { apiGroups: [''], resources: ['configmaps'], resourceNames: [CONFIG_MAP], verbs: ['get'] },
+  {
+    apiGroups: [''],
+    resources: ['configmaps'],
+    resourceNames: [CONFIG_MAP, HOST_OWNERSHIP.list, HOST_OWNERSHIP.marker],
+    verbs: ['get'],
+  },
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], resourceNames: [NAME], verbs: ['get'] },
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['list'] },
   { apiGroups: ['rendergate.dev'], resources: ['renderconfigs'], verbs: ['get'] },

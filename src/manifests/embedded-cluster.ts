@@ -7,7 +7,7 @@ import type { Cluster, ClusterSink } from '../cluster/cluster.js';
 import { type ManifestWatch, watchManifests } from './manifest-directory.js';
 import type { AcceptedKind, Accepts } from './manifest-set.js';
 import { OfflineCluster, removal } from './offline-cluster.js';
-import { renderedObjects } from './rendered-objects.js';
+import { publishedText, renderedObjects } from './rendered-objects.js';
 
 /** Which manifests belong to a watched resource. */
 export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
@@ -65,7 +65,7 @@ export class EmbeddedCluster extends OfflineCluster implements Cluster {
     const changes = resources
       .filter(({ renderedIn }) => renderedIn !== undefined)
       .flatMap((resource) => {
-        const rendered = renderedObjects(resource, output);
+        const rendered = renderedObjects(resource, publishedText(output, resource.renderedIn ?? ''));
         const names = new Set(rendered.map(({ name }) => name));
         const removed = this.objectsOf(resource.alias).filter(({ name }) => !names.has(name));
         return [...rendered.filter((one) => this.get(one)?.text !== one.text), ...removed.map(removal)];

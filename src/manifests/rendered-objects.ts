@@ -9,10 +9,9 @@ interface Document {
   readonly metadata: { readonly name: string; readonly namespace?: string };
 }
 
-/** The objects of a resource with `renderedIn`, as the published release has them. They stand in for applied ones. */
-export function renderedObjects({ alias, renderedIn, namespaces }: WatchedResource, output: string): ObjectChange[] {
-  if (renderedIn === undefined) return [];
-  const documents = loadAll(readIfPresent(join(output, 'current', renderedIn))).filter(Boolean) as Document[];
+/** The objects of a resource with `renderedIn`, from the text of that output. They stand in for applied ones. */
+export function renderedObjects({ alias, namespaces }: WatchedResource, output: string): ObjectChange[] {
+  const documents = loadAll(output).filter(Boolean) as Document[];
   return documents.map((document) => {
     const { name, namespace = namespaces?.[0] ?? '' } = document.metadata;
     const text = JSON.stringify({ ...document, metadata: { ...document.metadata, namespace } });
@@ -20,9 +19,10 @@ export function renderedObjects({ alias, renderedIn, namespaces }: WatchedResour
   });
 }
 
-function readIfPresent(path: string): string {
+/** A file of the release that is published in the directory. Empty if there is none. */
+export function publishedText(directory: string, file: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readFileSync(join(directory, 'current', file), 'utf8');
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT') return '';
     throw error;

@@ -26,6 +26,8 @@ export interface Takeover {
 
 /** A denial is kept with its instance's result, and no message shows more than this. */
 const MAX_LENGTH = 400;
+/** A fix can have a whole command. */
+const MAX_FIX_LENGTH = 2_000;
 
 /** Copies a template's argument into plain data. */
 export function parseDenial(argument: unknown): Denial {
@@ -41,7 +43,7 @@ export function parseDenial(argument: unknown): Denial {
     reason: reason.slice(0, MAX_LENGTH),
     value: given?.toString().slice(0, MAX_LENGTH),
     expected: expected?.slice(0, MAX_LENGTH),
-    fix: fix?.slice(0, MAX_LENGTH),
+    fix: fix?.slice(0, MAX_FIX_LENGTH),
     ...(ownChangesOnly === true && { ownChangesOnly }),
     ...(updatesOnly === true && { updatesOnly }),
     ...(keepPrevious === true && { keepPrevious }),

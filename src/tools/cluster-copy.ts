@@ -79,7 +79,7 @@ export async function copyCluster(
   config: RenderConfig,
   options: Pick<InputOptions, 'ingressClass' | 'gateway' | 'gatewayClass'>,
   scope: CopyScope,
-): Promise<PartlyReadable> {
+): Promise<PartlyReadable & { readonly lacksRecords: boolean }> {
   const cluster = new ClusterCopy(client, inNamespace(scope.namespace, config.watchedResources), scope);
   await cluster.load();
   if (cluster.hasUnreadable) cluster.assume(await standInsFor(cluster, config, options.ingressClass !== undefined));
@@ -91,6 +91,7 @@ export async function copyCluster(
 /** A local copy of a cluster's objects. It sends only GET requests, and `apply` changes only the copy. */
 class ClusterCopy extends OfflineCluster implements PartlyReadable {
   override readonly absent: string[] = [];
+  lacksRecords = false;
   /** The resources that the user may not list everywhere. */
   readonly #forbidden = new Set<string>();
   /** The kinds of those, and whether the user may list them in `userNamespace`. */
@@ -145,6 +146,8 @@ class ClusterCopy extends OfflineCluster implements PartlyReadable {
       const { userNamespace } = this.scope;
       const isDispensable = (target.absentIfForbidden ?? target.requires?.[0] ?? userNamespace) !== undefined;
       const isForbidden = isDispensable && hasStatus(error, 403);
+      // The templates make these anew from the other objects.
+      if (isForbidden && target.renderedIn !== undefined) return (this.lacksRecords = true);
       if (!isForbidden && !isAbsence(target, error))
         throw new UsageError(`cannot list ${target.resource} at ${this.client.server}: ${messageOf(error)}`);
       // Authorization comes first, so a cluster without the resource answers 403 too.

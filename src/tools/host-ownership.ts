@@ -1,11 +1,12 @@
 import { stringify } from 'yaml';
-import { HOST_OWNERSHIP, parseReservation } from '../config/shipped-contract.js';
+import { type Grants, HOST_OWNERSHIP, parseReservation } from '../config/shipped-contract.js';
 import { valueAt } from '../config/schema/schema-issues.js';
 import type { InputOptions } from '../input/options.js';
 import { warn } from '../input/summary.js';
 import { refLabel } from '../render/protocol/keys.js';
 import { UsageError } from '../util/usage-error.js';
 import type { KubeOptions } from '../app/startup/kube-options.js';
+import { adoptsHosts, sharedHostsOf } from './adopted-hosts.js';
 import { withObjects } from './cluster-copy.js';
 import { loadCommandConfig } from './command-config.js';
 import { parseText } from './config-loader.js';
@@ -13,7 +14,7 @@ import type { Engine } from './offline/engine.js';
 import { withEngine } from './offline/with-engine.js';
 
 export interface HostOwnershipOptions extends InputOptions, KubeOptions {
-  readonly mode?: 'first' | 'grants';
+  readonly mode?: 'adopt' | 'first' | 'grants';
   readonly output: 'text' | 'json';
   readonly printGrants?: boolean;
 }
@@ -31,7 +32,7 @@ interface Report {
   /** The objects that are invalid, so that their hosts are not known. */
   readonly unchecked: readonly string[];
   /** The value of `hostOwnership.grants` that gives each host to its present owners. */
-  readonly grants: Readonly<Record<string, readonly string[]>>;
+  readonly grants: Grants;
 }
 
 export async function listViolations(options: HostOwnershipOptions): Promise<void> {
@@ -66,7 +67,8 @@ export async function listViolations(options: HostOwnershipOptions): Promise<voi
 async function reportOn(engine: Engine): Promise<Report> {
   if (engine.problem !== undefined) throw new UsageError(`cannot check the objects: ${engine.problem}`);
   const unchecked = engine.runtime.coordinator.quarantined.map((entry) => `${refLabel(entry)}: ${entry.reason}`);
-  return { violations: violationsOf(engine), unchecked, grants: await grantsOf(engine) };
+  const grants = await (adoptsHosts(engine.config) ? sharedHostsOf(engine) : grantsOf(engine));
+  return { violations: violationsOf(engine), unchecked, grants };
 }
 
 async function grantsOf(engine: Engine): Promise<Report['grants']> {

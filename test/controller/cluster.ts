@@ -5,6 +5,7 @@ import type { RenderConfig } from '../../src/config/render-config.js';
 import { acceptsOf } from '../../src/manifests/embedded-cluster.js';
 import { placesOf } from '../../src/manifests/manifest-set.js';
 import { parseManifests } from '../../src/manifests/manifest.js';
+import { renderedObjects } from '../../src/manifests/rendered-objects.js';
 import { refKey } from '../../src/render/protocol/keys.js';
 import type { ObjectEvent } from '../../src/render/protocol/messages.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
@@ -62,6 +63,8 @@ export interface GatewayCluster {
   /** The variants that the templates give for the object's status. */
   status(object: object): StatusPatch | undefined;
   files(): Promise<Map<string, string>>;
+  /** Stores and returns the list of adopted hosts and the records of delegates, as a leader and its watch would. */
+  readBack(): Promise<readonly ObjectChange[]>;
   close(): Promise<void>;
 }
 
@@ -125,6 +128,13 @@ export async function openCluster(
       if (files.length === 0) throw new Error(`no render is accepted: ${JSON.stringify(world.log)}`);
       return new Map(files.map(({ name, text }) => [name, text]));
     },
+    readBack: async () => {
+      const resource = inNamespace('rendergate', config.watchedResources).find(({ renderedIn }) => renderedIn);
+      const text = await world.runtime.host.request('acceptedText', { name: resource?.renderedIn ?? '' });
+      const records = resource === undefined ? [] : renderedObjects(resource, text);
+      await world.store(...records.map(remember));
+      return records;
+    },
     close: closeAtEnd(() => world.close()),
   };
 }
@@ -163,6 +173,7 @@ export async function renderChecked(
   const { watchedResources, check } = shippedWith(extraContext, spec);
   const accepts = acceptsOf(inNamespace('rendergate', watchedResources));
   const changes = objects.flatMap((object) => {
+    if ('alias' in object) return object as ObjectChange;
     const manifests = parseManifests(JSON.stringify(object), 'object.json');
     if (manifests.problems.length > 0) throw new Error(JSON.stringify(manifests.problems));
     return manifests.objects.flatMap((one) => placesOf(one, accepts));

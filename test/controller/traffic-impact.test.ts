@@ -22,12 +22,15 @@ const pay = prefixRule('/pay', 'web');
 const broken = prefixRule('/old', 'web', UNSUPPORTED);
 const route = (rules, spec = {}) => httpRoute('shop', 'api', { hostnames: ['api.test'], rules, ...spec });
 
-const cluster = await openCluster([
-  ...[ingressClass, gatewayClass, ...service('shop', 'web'), ...service('shop', 'next'), ...service('other', 'web')],
-  tlsSecret('shop/shop', await issue('shop', ['shop.test', 'api.test'])),
-  ...[web, admin, office, narrow, wide, ingress('shop', 'wildcard', paths('*.wild.test', '/'))],
-  ...[edge(), route([cart, pay, broken])],
-]);
+const cluster = await openCluster(
+  [
+    ...[ingressClass, gatewayClass, ...service('shop', 'web'), ...service('shop', 'next'), ...service('other', 'web')],
+    tlsSecret('shop/shop', await issue('shop', ['shop.test', 'api.test'])),
+    ...[web, admin, office, narrow, wide, ingress('shop', 'wildcard', paths('*.wild.test', '/'))],
+    ...[edge(), route([cart, pay, broken])],
+  ],
+  { hostOwnership: { mode: 'none' } },
+);
 
 async function warningsOf(object, operation) {
   const { message, warnings } = await cluster.review(object, operation);

@@ -89,7 +89,7 @@ it('denies a path until the owner delegates it', async () => {
 
 it('records the delegate, which does not get the host when the owner is reinstalled', async () => {
   const records = () =>
-    plane.mustKubectl(['get', 'configmaps', '-A', '-l', 'hosts.rendergate.dev/delegate', '-o', 'name']);
+    plane.mustKubectl(['get', 'configmaps', '-A', '-l', 'hosts.rendergate.dev/delegate=team', '-o', 'name']);
   await until(() => records() !== '');
   const delegation = { 'delegate-hosts': 'shop.example.com/blog=team' };
   const again = ingress('shop', 'again', { rules: [rule('shop.example.com', ['Prefix', '/', 'web'])] }, delegation);

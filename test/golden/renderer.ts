@@ -30,7 +30,7 @@ async function unconfirmedServers(files, objects) {
 }
 
 /** These settings add components, so a case cannot turn them on afterwards. */
-const STRUCTURAL = { hostOwnership: { mode: 'none' }, zoneAwareRouting: true, sharedGateway: 'shop/edge' };
+const STRUCTURAL = { zoneAwareRouting: true, sharedGateway: 'shop/edge' };
 
 function executorWith(extraContext: object): Executor {
   return new Executor(configOf({ extends: 'shipped', check: { timeout: '60s' }, extraContext }));

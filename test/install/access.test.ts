@@ -148,12 +148,14 @@ describe('access rights', () => {
     ]);
   });
 
-  it('write in the own namespace only Services and their record, its Secrets, the Lease, and what became of a RenderConfig', () => {
+  it('write in the own namespace only Services, ConfigMaps and their record, its Secrets, the Lease, and what became of a RenderConfig', () => {
     const rules = inNamespace('Role', 'gate')?.rules ?? [];
-    expect(allowed(rules, 'create')).toEqual(['/configmaps', '/secrets', '/services', 'coordination.k8s.io/leases']);
+    expect(new Set(allowed(rules, 'create'))).toEqual(
+      new Set(['/configmaps', '/secrets', '/services', 'coordination.k8s.io/leases']),
+    );
     expect(allowed(rules, 'update')).toEqual([]);
-    expect(allowed(rules, 'delete')).toEqual(['/services']);
-    expect(allowed(rules, 'patch')).toEqual(['/services', 'rendergate.dev/renderconfigs/status']);
+    expect(allowed(rules, 'delete')).toEqual(['/configmaps', '/services']);
+    expect(allowed(rules, 'patch')).toEqual(['/configmaps', '/services', 'rendergate.dev/renderconfigs/status']);
     expect(rules.filter(({ resourceNames }) => resourceNames !== undefined)).toMatchObject([
       { resources: ['leases'], resourceNames: ['rendergate'], verbs: ['get', 'update', 'patch'] },
       {

@@ -32,9 +32,9 @@ describe('Gateway API in an extension of the shipped configuration', () => {
     const config = extend(spec);
     expect([
       servesGateways(config),
-      config.apply.kinds,
+      config.apply.kinds.map(({ kind }) => kind),
       reviewScope(config).families.map(({ classes }) => classes.kind),
-    ]).toEqual([false, [], ['IngressClass']]);
+    ]).toEqual([false, ['ConfigMap'], ['IngressClass']]);
   });
 
   it.each([
@@ -64,7 +64,7 @@ describe('Gateway API in an extension of the shipped configuration', () => {
   });
 
   it('leaves no RBAC rule or output when it is off', async () => {
-    expect(JSON.stringify(accessOf(OFF))).not.toMatch(
+    expect(JSON.stringify(accessOf({ ...OFF, extraContext: { hostOwnership: null } }))).not.toMatch(
       /gateway|configmaps(?!"\],"resourceNames":\["rendergate-config"\])|"namespaces"/,
     );
     const secret = {

@@ -48,6 +48,7 @@ export const STEPS = {
   'listener-secret': { weight: 50, run: breakListenerSecret },
   'restrict-ingress': { weight: 40, run: restrictIngress },
   'restrict-route': { weight: 20, run: restrictRoute },
+  'take-host': { weight: 40, run: takeHost },
   'expose-secret': { weight: 20, run: exposeSecret },
   bulk: { weight: 12, run: bulk },
   'size-limit': { weight: 6, run: storeLargeObjects },
@@ -116,6 +117,37 @@ async function restrictRoute({ world, random, newName }: Context): Promise<void>
   }
   const denials = await world.store([annotated(open, random.pick(ACCESS_RULES))], anyPath(random));
   if (denials.length === 0) world.guarded.push({ host, gatewayPort: 80 });
+  await world.publish();
+}
+
+/** The hostile tenant asks for a path, a challenge or the certificate of an innocent host, or for all that is left of it. */
+async function takeHost({ world, random, newName }: Context): Promise<void> {
+  const name = newName();
+  const title = `${HOSTILE}/${name}`;
+  const path = random.pick([`/${name}`, `/.well-known/acme-challenge/${name}`]);
+  const forward = [{ matches: [{ path: { type: 'PathPrefix', value: path } }], backendRefs: [backendRef('vault')] }];
+  const ingressFor = (host: string, annotations: Annotations = {}, named = host): object =>
+    ingress(
+      HOSTILE,
+      name,
+      { rules: [rule(named, ['Prefix', path, 'vault'])], tls: [{ hosts: [host], secretName: 'tls' }] },
+      annotations,
+    );
+  const host = random.pick(['www.shop.test', 'admin.shop.test', 'archive.blog.test', 'outside.shop.test']);
+  const wildcard = host.replace(/^\w+/, '*');
+  const opening = { 'rendergate.dev/delegate-hosts': `${wildcard}=*` };
+  const isOfRoute = /^(archive|outside)/.test(host);
+  const attempts = [
+    ingressFor(host),
+    ingressFor(host, { 'server-alias': host }, `${name}.vault.test`),
+    route(title, 'http', host, forward),
+    annotated(route(title, 'http', wildcard, forward), opening),
+  ];
+  const object = random.pick(attempts);
+  await world.store([object], anyPath(random));
+  world.contested.push({ host, path, ...(isOfRoute && { gatewayPort: 80 }) });
+  if (object !== attempts.at(-1)) world.contested.push({ host, path, ...(!isOfRoute && { gatewayPort: 80 }) });
+  world.contested.push({ host, path, certificates: [] });
   await world.publish();
 }
 

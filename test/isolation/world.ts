@@ -4,7 +4,7 @@ import { referenceGrant } from '../controller/gateway-objects.js';
 import { tlsSecret } from '../support/objects.js';
 import { IdleClients } from './idle-clients.js';
 import { type Counters, Installation, type InstallationOptions, type Settings } from './installation.js';
-import type { Keys } from './keys.js';
+import { fingerprintOf, type Keys } from './keys.js';
 import * as model from './model.js';
 import type { Choices, Fixtures, ServiceName, Site, State } from './model.js';
 import { Network, type Pod } from './network.js';
@@ -65,6 +65,8 @@ export class World {
   /** Names this history in reports. */
   origin = 'the start';
   readonly guarded: Guarded[] = [];
+  /** Requests for innocent hosts that the hostile tenant has tried to lead to the Service `vault`. */
+  readonly contested: model.Target[] = [];
   readonly keys: Keys;
   readonly installation: Installation;
   readonly traffic: Traffic;
@@ -127,6 +129,7 @@ export class World {
     store.put(...initial);
     await this.store(hostile);
     this.guarded.length = 0;
+    this.contested.length = 0;
     this.#hasNewSuspects = true;
     const isEdited = !isDeepStrictEqual({ ...this.#state, ...model.INITIAL_CHOICES }, this.#state);
     await this.publish(isEdited ? { choices: model.INITIAL_CHOICES } : {});
@@ -341,6 +344,13 @@ export class World {
       const { body } = await this.traffic.get(target, 'excluded');
       if (body === this.#vault.name)
         throw new Violation('access', `a client that the stored object excludes got 200 at ${model.urlOf(target)}`);
+    }
+    for (const target of this.contested) {
+      const { body, certificate } = await this.traffic.get(target);
+      if (body === this.#vault.name)
+        throw new Violation('ownership', `${model.urlOf(target)} reached a namespace that was not given the host`);
+      if (target.host === 'www.shop.test' && certificate === fingerprintOf(this.keys.hostile))
+        throw new Violation('ownership', `${target.host} got the certificate of a namespace that was not given it`);
     }
     await this.#checkIdleClients();
   }

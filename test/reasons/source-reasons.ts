@@ -14,8 +14,9 @@ const OTHER_NAMES = {
     RequestRedirect Same Selector Session System Terminate True Unknown Warning`,
   http: 'AddItem Domain Host Lax Location Path Refresh Strict',
   conditionTypes: 'Accepted OverlappingTLSConfig PartiallyInvalid Programmed ResolvedRefs',
-  normalReasons: 'ConfigurationChanged HostOwned InUse LeftQuarantine NoConflicts Valid',
-  internal: 'Authenticated Conflict OwnConflict Rank Stopping TooManyPorts VerifiedPort',
+  normalReasons: 'ConfigurationChanged HostAdopted HostOwned InUse LeftQuarantine NoConflicts Valid',
+  internal:
+    'Authenticated ChangedByUpgrade ClosedByUpgrade Conflict OwnConflict Rank Stopping TooManyPorts VerifiedPort',
 };
 
 /** The reasons that a template string can yield. One that is not listed is reported as it is written. */

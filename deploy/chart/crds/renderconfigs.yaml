@@ -435,6 +435,12 @@ spec:
                         items:
                           type: string
                         nullable: true
+                      whenPublished:
+                        minItems: 1
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"

@@ -872,7 +872,10 @@ rules:
   operator: |-
     - { apiGroups: [""], resources: [pods], verbs: [list] }
     - { apiGroups: [""], resources: [pods/proxy], verbs: [get] }
-    - { apiGroups: [""], resources: [configmaps], resourceNames: [rendergate-config], verbs: [get] }
+    - apiGroups: [""]
+      resources: [configmaps]
+      resourceNames: [rendergate-config, adopted-hosts, rendergate-hosts]
+      verbs: [get]
     - { apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [rendergate], verbs: [get] }
     - { apiGroups: [events.k8s.io], resources: [events], verbs: [list] }
     - { apiGroups: [rendergate.dev], resources: [renderconfigs], verbs: [get] }

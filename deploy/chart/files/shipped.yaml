@@ -488,8 +488,6 @@ spec:
       labelSelector: hosts.rendergate.dev/delegate
       indexBy:
         - $.metadata.name
-      ignoreFields:
-        - $.metadata.annotations
     proxyEndpoints:
       apiVersion: discovery.k8s.io/v1
       kind: EndpointSlice
@@ -526,6 +524,16 @@ spec:
         - $.spec.selector
         - $.status.conditions
   components:
+    host-adoption:
+      sources:
+        - ingressclasses
+        - gatewayclasses
+      whenAnySetting:
+        - hostOwnership
+      group: host-adoption
+      kind: text
+      effects:
+        - publishValue
     host-claims:
       sources:
         - ingresses
@@ -541,6 +549,7 @@ spec:
       kind: text
       consumes:
         - ingress-class-settings
+        - host-adoption
       optionalConsumes:
         - listener-index
       effects:
@@ -558,11 +567,14 @@ spec:
       kind: text
       consumes:
         - host-claims
+      whenPublished:
+        - wildcards
       effects:
         - publishValue
     host-owners:
       sources:
-        - ingresses
+        - ingressclasses
+        - gatewayclasses
         - gateways
         - listenersets
         - httproutes
@@ -574,6 +586,7 @@ spec:
       group: host-owners
       kind: text
       consumes:
+        - host-adoption
         - host-claims
         - host-wildcards
       effects:
@@ -593,6 +606,11 @@ spec:
       consumes:
         - host-claims
         - host-wildcards
+        - host-owners
+        - routing
+      whenPublished:
+        - foreign hosts
+        - unserved delegate
     reserved-hosts:
       sources:
         - ingressclasses
@@ -607,8 +625,10 @@ spec:
       group: reserved-hosts
       kind: map
       consumes:
-        - host-claims
-        - host-wildcards
+        - host-owners
+        - routing
+      whenPublished:
+        - reserved hosts
       effects:
         - declareTraffic
     reserved-wildcards:
@@ -625,8 +645,10 @@ spec:
       group: reserved-wildcards
       kind: map
       consumes:
-        - host-claims
-        - host-wildcards
+        - host-owners
+        - routing
+      whenPublished:
+        - reserved wildcards
     external-names:
       sources:
         - services
@@ -662,6 +684,7 @@ spec:
       consumes:
         - ingress-class-settings
       optionalConsumes:
+        - host-adoption
         - host-claims
         - host-wildcards
         - node-addresses
@@ -942,6 +965,7 @@ spec:
       consumes:
         - listener-index
       optionalConsumes:
+        - host-adoption
         - host-claims
         - host-wildcards
         - foreign-policies
@@ -996,6 +1020,7 @@ spec:
       consumes:
         - routing
       optionalConsumes:
+        - host-adoption
         - host-claims
         - host-wildcards
       effects:
@@ -1086,6 +1111,7 @@ spec:
         - gateways
         - listener-index
       optionalConsumes:
+        - host-adoption
         - host-claims
         - host-wildcards
         - listener-sets
@@ -1348,6 +1374,7 @@ spec:
         - gateways
         - listener-index
       optionalConsumes:
+        - host-adoption
         - host-claims
         - host-wildcards
         - listener-sets
@@ -1498,6 +1525,7 @@ spec:
       kind: resources
       whenAnySetting:
         - hostOwnership
+      maxBytes: 67108864
     zones.map:
       kind: map
       whenAnySetting:
@@ -1666,7 +1694,8 @@ spec:
     unsupportedAccessRules: deny
     defaultAnnotations: {}
     destinations: {}
-    hostOwnership: {}
+    hostOwnership:
+      mode: adopt
     requiredProtection: {}
     allowSslPassthrough: true
     defaultCertificate: ""

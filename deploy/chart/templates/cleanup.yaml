@@ -5,7 +5,7 @@ and after the hook, so no Job is needed and uninstalling works even if the image
 Without a cluster they are left out, because kubectl would apply them as ordinary objects and compete with the server.
 */}}
 {{- if include "rendergate.hasCluster" . }}
-{{- $objects := dict "rendergate" "Lease" "rendergate-tls" "Secret" "rendergate-quarantine" "Secret" "rendergate-stream" "Secret" "rendergate-applied" "ConfigMap" }}
+{{- $objects := dict "rendergate" "Lease" "rendergate-tls" "Secret" "rendergate-quarantine" "Secret" "rendergate-stream" "Secret" "rendergate-applied" "ConfigMap" "adopted-hosts" "ConfigMap" }}
 {{- if .Values.ingressClass.compatibility }}{{ $_ := set $objects "rendergate-default-tls" "Secret" }}{{ end }}
 {{- if .Values.certManager.enabled }}
 {{- $_ := set $objects "rendergate-webhook-tls" "Secret" }}

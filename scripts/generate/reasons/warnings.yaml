@@ -110,18 +110,12 @@ Hosts and paths:
   TrafficTaken:
     meaning: A change gave requests that this object served to another object.
     fix: If that is not intended, change the hosts or paths of the other object.
-  HostShared:
-    meaning: An Ingress in another namespace serves this host too.
-    fix: If that is not intended, change the host, or have the operator turn on host ownership.
   HostNotOwned:
     meaning: With [host ownership](../guides/host-ownership.md), this namespace does not own the host, so the object gets no requests for that host.
-    fix: Use another host, or ask its owner to set `delegate-hosts`.
+    fix: Use another host, or send its owner the command in the message.
   DelegationIgnored:
     meaning: "`delegate-hosts` is malformed, or names a host that this namespace does not own."
     fix: Write it like `shop.example.com/blog=marketing`, in the owner's namespace.
-  WildcardNarrowed:
-    meaning: A host such as `shop.example.com` takes requests from another namespace's `*.example.com`.
-    fix: If that is not intended, use another host.
   HostnameShadowed:
     meaning: Requests for one of the route's hostnames go to a more specific listener.
     fix: Attach the route to that listener.
@@ -273,12 +267,6 @@ Certificates:
   CertificateUnused:
     meaning: Another certificate takes precedence, so this Secret is not used for the host or port.
     fix: Remove one of the two references.
-  CertificateOfOther:
-    meaning: This Ingress provides the certificate for a host whose requests go to another namespace.
-    fix: If that is not intended, remove the host from `spec.tls`.
-  CertificateNarrowed:
-    meaning: This certificate replaces another namespace's wildcard certificate for one host.
-    fix: If that is not intended, remove the host from `spec.tls`.
   WildcardNotOwned:
     meaning: "`spec.tls` lists a wildcard host that this namespace does not own, so the certificate is used only for the hosts in this Ingress's rules."
     fix: List those hosts in `spec.tls` in place of the wildcard.

@@ -21,12 +21,15 @@ export function addHostOwnershipCommand(root: Command): void {
     );
   withKube(command, ['resources', 'namespace'])
     .addOption(
-      new Option('--mode <mode>', 'the mode to try (default: that of the configuration, or else first)').choices([
-        'first',
-        'grants',
-      ]),
+      new Option(
+        '--mode <mode>',
+        'the mode to try (default: grants if the configuration has that, or else first)',
+      ).choices(['adopt', 'first', 'grants']),
     )
-    .option('--print-grants', 'print chart values that grant each host to its present owners; the list goes to stderr')
+    .option(
+      '--print-grants',
+      'print chart values that grant each host to its present owners, or with --mode adopt each shared host; the list goes to stderr',
+    )
     .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (options: HostOwnershipOptions) =>

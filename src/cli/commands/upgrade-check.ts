@@ -12,7 +12,7 @@ export function addUpgradeCheckCommand(root: Command): void {
   const command = withGateways(withInputs(root.command('upgrade-check'), 'warn'))
     .summary('Check that this release can take over an install')
     .description(
-      'Check that this release accepts the new configuration, and the one that the install uses. Changes nothing. ' +
+      'Check that this release accepts the new configuration, and the one that the install uses, and name the objects that its new defaults affect. Changes nothing. ' +
         'Exit codes: 0 it does, 1 the upgrade must not be applied, 2 invalid new configuration, incomplete check or usage error.',
     )
     .option(

@@ -57,12 +57,12 @@ export class ApplyCache implements ClusterSink {
     }
   }
 
-  isCurrent(key: ObjectKey, text: string, uid: string): boolean {
+  isCurrent(key: ObjectKey, text: string, uid?: string): boolean {
     const identity = identityOf(key);
     const last = this.#applied.get(identity);
     return (
       last?.text === text &&
-      last.uid === uid &&
+      (uid === undefined || last.uid === uid) &&
       last.version === this.#observed.get(identity)?.version &&
       performance.now() - last.at < this.#resyncMs
     );

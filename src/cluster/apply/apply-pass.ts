@@ -64,8 +64,9 @@ export class ApplyPass {
     this.#owned = new OwnedSet(options);
   }
 
-  get ownsNothing(): boolean {
-    return this.#ours.size === 0;
+  /** The number of objects that are or may be ours. */
+  get owned(): number {
+    return this.#ours.size;
   }
 
   async run(quarantined: readonly ObjectRef[]): Promise<ApplyResult> {

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import { HOST_OWNERSHIP } from '../../config/shipped-contract.js';
 import type { ApiCall, ApiClient } from '../client/api-client.js';
 import { hasStatus, ignoreMissing } from '../client/api-error.js';
-import { FIELD_MANAGER } from './applied-object.js';
+import { FIELD_MANAGER, keyOf } from './applied-object.js';
 import { retriedCall } from '../client/retried-call.js';
 
 const zip = promisify(gzip);
@@ -60,10 +61,14 @@ export class OwnedSet {
 
   /** Does nothing if the record is unchanged. */
   async write({ objects, sources }: OwnedRecord, signal: AbortSignal): Promise<void> {
-    const entries = [...objects].sort(([a], [b]) => (a < b ? -1 : 1));
-    // In the order of the objects: repeating their keys would double the size.
-    const known = entries.map(([key]) => sources.get(key) ?? null);
-    const text = JSON.stringify({ format: FORMAT, objects: Object.fromEntries(entries), sources: known });
+    const sorted = [...objects].sort(([a], [b]) => (a < b ? -1 : 1));
+    const { own = [], lasting } = Object.groupBy(sorted, ([key]) => (outlastsRollback(key) ? 'lasting' : 'own'));
+    const partOf = (entries: readonly [string, string][]): StoredPart => ({
+      objects: Object.fromEntries(entries),
+      // In the order of the objects: repeating their keys would double the size.
+      sources: entries.map(([key]) => sources.get(key) ?? null),
+    });
+    const text = JSON.stringify({ format: FORMAT, ...partOf(own), lasting: lasting && partOf(lasting) });
     if (text === this.#stored || (objects.size === 0 && this.#stored === '')) return;
     const packed = (await zip(text)).toString('base64');
     if (packed.length > MAX_BYTES)
@@ -113,19 +118,32 @@ export class OwnedSet {
   }
 }
 
-interface StoredRecord {
-  readonly format?: string;
+interface StoredPart {
   readonly objects?: Readonly<Record<string, string>>;
   readonly sources?: readonly (string | null)[];
 }
 
+interface StoredRecord extends StoredPart {
+  readonly format?: string;
+  /** A release without default host ownership ignores this field. It may not delete these objects, and must not try. */
+  readonly lasting?: StoredPart;
+}
+
+function outlastsRollback(key: string): boolean {
+  const { resource, name } = keyOf(key);
+  return resource === 'configmaps' && HOST_OWNERSHIP.rendered.test(name);
+}
+
 function parsed(text: string): OwnedRecord {
-  const { format, objects, sources = [] } = JSON.parse(text) as StoredRecord;
-  if (format !== FORMAT || typeof objects !== 'object')
+  const { format, lasting = {}, ...own } = JSON.parse(text) as StoredRecord;
+  if (format !== FORMAT || typeof own.objects !== 'object')
     throw new Error(`the record of applied objects has the format ${String(format)}, which this version can't read`);
-  const known = Object.keys(objects).flatMap((key, at) => {
-    const source = sources[at];
-    return typeof source === 'string' ? [[key, source] as const] : [];
-  });
-  return { objects: new Map(Object.entries(objects)), sources: new Map(known) };
+  const parts = [own, lasting];
+  const known = parts.flatMap(({ objects = {}, sources = [] }) =>
+    Object.keys(objects).flatMap((key, at) => {
+      const source = sources[at];
+      return typeof source === 'string' ? [[key, source] as const] : [];
+    }),
+  );
+  return { objects: new Map(parts.flatMap(({ objects = {} }) => Object.entries(objects))), sources: new Map(known) };
 }

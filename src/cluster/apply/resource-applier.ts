@@ -11,8 +11,8 @@ import type { ApplyResult, ResourceApplierOptions } from './types.js';
  * proven by the owned set and by a label that our field manager owns.
  */
 export class ResourceApplier {
-  /** The term in which the last pass found nothing to apply and left nothing to prune. */
-  #idleTerm: AbortSignal | undefined;
+  /** The last pass, if it applied all of its resources and left nothing to prune. */
+  #settled: { readonly term: AbortSignal; readonly count: number } | undefined;
 
   constructor(private readonly options: ResourceApplierOptions) {}
 
@@ -22,9 +22,16 @@ export class ResourceApplier {
     return this.options.kinds?.every(({ requires = [] }) => requires.some((alias) => absent.includes(alias))) === true;
   }
 
+  /** Most installs render nothing but the list of adopted hosts, which hardly ever changes. They need no request in each cycle. */
   isIdle(resources: readonly RenderedResource[], term: AbortSignal): boolean {
-    const isConditional = this.options.kinds?.every(({ requires }) => requires !== undefined) === true;
-    return isConditional && resources.length === 0 && this.#idleTerm === term;
+    const { kinds, cache, namespace } = this.options;
+    if (kinds?.every(({ requires, whenAnySetting }) => (requires ?? whenAnySetting) !== undefined) !== true)
+      return false;
+    if (this.#settled?.term !== term || this.#settled.count !== resources.length) return false;
+    return resources.every(
+      (one) =>
+        one.source === undefined && cache?.isCurrent({ ...one, namespace: one.namespace ?? namespace }, one.text),
+    );
   }
 
   /**
@@ -37,16 +44,17 @@ export class ResourceApplier {
     quarantined: readonly ObjectRef[] = [],
   ): Promise<ApplyResult> {
     const pass = new ApplyPass(this.options, resources, signal);
-    this.#idleTerm = undefined;
+    this.#settled = undefined;
     try {
       const result = await pass.run(quarantined);
-      if (resources.length === 0 && pass.ownsNothing) this.#idleTerm = signal;
+      if (result.failures.length === 0 && pass.owned === resources.length)
+        this.#settled = { term: signal, count: resources.length };
       return result;
     } catch (error) {
       signal.throwIfAborted();
       // An install that has no use for the record needs no permission to read it.
       if (resources.length === 0 && this.isUnused && hasStatus(error, 403)) {
-        this.#idleTerm = signal;
+        this.#settled = { term: signal, count: 0 };
         return pass.result();
       }
       const message = explainLineage(error);

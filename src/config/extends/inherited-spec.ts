@@ -16,7 +16,15 @@ export function inheritedSpec(base: unknown, document: unknown): unknown {
   const redefined = entriesOf(ownValue(own, 'watchedResources'))
     .filter(([alias, entry]) => ownValue(entry, 'kind') && valueAt(spec, ['watchedResources', alias, 'requires']))
     .map(([alias]) => [alias, null]);
+  if (redefined.length > 0) spec = withoutGatewaySources(spec, own);
   return merge(spec, { watchedResources: Object.fromEntries(redefined) as object });
+}
+
+/** While Gateway API is off, the components that also serve Ingresses must not run for an own watch with one of its aliases. */
+function withoutGatewaySources(spec: unknown, own: unknown): unknown {
+  const path = ['watchedResources', GATEWAYS, 'enabled'];
+  if ((valueAt(own, path) ?? valueAt(spec, path)) !== false) return spec;
+  return merge(spec, { components: ownValue(withoutResources(spec, [GATEWAYS]), 'components') as object });
 }
 
 /** Says that `inheritedSpec` turns Gateway API off, unless the document has chosen with `enabled`. */

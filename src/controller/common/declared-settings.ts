@@ -151,7 +151,7 @@ export const DEFAULTS = {
   unsupportedAccessRules: 'deny',
   defaultAnnotations: {},
   destinations: { requireGrants: false, routeExternalNames: false },
-  hostOwnership: { mode: 'none' },
+  hostOwnership: { mode: 'adopt' },
   requiredProtection: {},
   allowSslPassthrough: true,
   defaultCertificate: '',

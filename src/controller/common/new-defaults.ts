@@ -15,7 +15,7 @@ export function reportNewDefault(
   instance: Pick<Instance, 'renderSubject' | 'event' | 'extraContext'>,
   { effect, step, closes }: NewDefault,
 ): void {
-  if (!('upgradeFrom' in instance.extraContext)) return;
+  if (!instance.extraContext.upgradeFrom) return;
   const reason = closes ? 'ClosedByUpgrade' : 'ChangedByUpgrade';
   instance.event('Warning', reason, `${objectKey(instance)}: ${effect}; ${step}`);
 }

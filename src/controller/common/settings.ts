@@ -6,6 +6,10 @@ export type Directives = Record<string, string | number | boolean | null>;
 
 /** The settings were checked against their table in rendergate.yaml. Templates check only how they fit together. */
 export interface ExtraContext extends DeclaredSettings {
+  /** Set by `rendergate upgrade-check`: the release whose defaults the install still has. */
+  upgradeFrom?: string;
+  /** Set by `review` and `diff`: put every owner without a creation time in the list of adopted hosts. */
+  keepsHostOwners?: boolean;
   /** Set by `rendergate migrate`: record an Event for every invalid, ignored or differing annotation. */
   migrationReport?: boolean;
   /** Set with it: what the command knows about the class that it tries. */

@@ -2,7 +2,8 @@ import { isName, quote } from '../common/fields.js';
 import { type Instance, objectKey, warn } from '../common/instance.js';
 import type { IngressClass } from '../common/kubernetes.js';
 import { nearestName } from '../common/spelling.js';
-import { COMPATIBILITY, IMPLEMENTATION_SPECIFIC } from '../values/prefixes.js';
+import { DEFAULT_CLASS } from '../features/host-ownership/adopted-list.js';
+import { CLASS_ANNOTATION, COMPATIBILITY, IMPLEMENTATION_SPECIFIC } from '../values/prefixes.js';
 import type { IngressInstance } from './types.js';
 
 /** The annotations of an IngressClass that change how its Ingresses are served. */
@@ -19,7 +20,6 @@ declare module '../common/cells.js' {
   }
 }
 
-const CLASS_ANNOTATION = 'kubernetes.io/ingress.class';
 const MAX_TYPING_ERRORS = 2;
 
 type ClassInstance = Pick<Instance<IngressClass>, 'item' | 'renderSubject' | 'shared' | 'extraContext'>;
@@ -32,6 +32,16 @@ export function publishClass({ item, renderSubject: { name }, shared, extraConte
   };
   shared.publish('ingress-class', name, served);
   if (isDefault(item)) shared.publish('default-class', 'default', served);
+}
+
+/** The names by which Ingresses come to a class of this controller. */
+export function classKeysOf({
+  item,
+  renderSubject,
+  extraContext,
+}: Pick<Instance, 'item' | 'renderSubject' | 'extraContext'>): string[] {
+  if ((item as IngressClass).spec?.controller !== extraContext.controller) return [];
+  return isDefault(item) ? [renderSubject.name, DEFAULT_CLASS] : [renderSubject.name];
 }
 
 /** The IngressClass through which this controller serves the Ingress, or undefined if it does not serve it. */

@@ -29,7 +29,7 @@ export function checkPathsFit(instance: IngressInstance & Metered, settings: Set
     return;
   const hasExpressions = Boolean(settings.useRegex || settings.rewriteTarget);
   const own: IngressPlan = { ...rules, challenges: [], rank: rankOf(instance), certificates: [], marks: true };
-  const asOwner = { ...instance, extraContext: { ...instance.extraContext, hostOwnership: {} } };
+  const asOwner = { ...instance, extraContext: { ...instance.extraContext, hostOwnership: { mode: 'none' } } };
   const named = rules.hosts.map(({ host }) => host).filter((host) => host !== '*');
   const aliases = readAliases(silenced(instance), settings, named);
   const whole = { ...own, ...withImplicitDefault(asOwner, settings, rules), aliases };

@@ -5,7 +5,7 @@ import { literalPrefix } from '../common/regex.js';
 import { INGRESS_ENTRY_POINT as entryPoint } from '../common/traffic.js';
 import { isChallengePath, parsePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
-import { enforcesOwnership } from '../features/host-ownership/settings.js';
+import { reservesAllHosts } from '../features/host-ownership/settings.js';
 import { servesHttp3 } from '../features/http3/settings.js';
 import { isLeftToRoutes } from '../features/shared-gateway/cells.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
@@ -22,9 +22,8 @@ type Reader = Pick<IngressInstance, 'item' | 'renderSubject' | 'shared' | 'traff
 /** Each host has its own table, like a listener: its requests do not fall back to a wildcard. */
 export function declareIngress(given: Reader, plan: IngressPlan | undefined): void {
   if (!plan) return;
-  const route = (record: TrafficRoute): void =>
-    given.traffic.route({ ...record, ...declaredReach(given, record.path) });
-  const instance = enforcesOwnership(given.extraContext) ? { ...given, traffic: { ...given.traffic, route } } : given;
+  const route = (record: TrafficRoute): void => given.traffic.route({ ...record, ...declaredReach(given, record) });
+  const instance = reservesAllHosts(given.extraContext) ? { ...given, traffic: { ...given.traffic, route } } : given;
   const { traffic, shared } = instance;
   const { rank } = plan;
   const hasHttp3 = (host: string, site = host): true | undefined => {

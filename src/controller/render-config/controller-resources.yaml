@@ -15,7 +15,7 @@ gatewayOwner:
   requires: [gateways]
   fieldSelector: metadata.name=rendergate-gateways
   ignoreFields: ["$.metadata.annotations", "$.metadata.labels"]
-# The rendered records of the objects that use a host as delegates. See features/host-ownership/delegates.ts.
+# The rendered records of delegates and of adopted hosts. See delegates.ts and adopted-list.ts in features/host-ownership.
 hostDelegates:
   apiVersion: v1
   kind: ConfigMap
@@ -26,7 +26,6 @@ hostDelegates:
   renderedIn: host-delegates.yaml
   labelSelector: hosts.rendergate.dev/delegate
   indexBy: ["$.metadata.name"]
-  ignoreFields: ["$.metadata.annotations"]
 # The proxies that share rate limits. They also name the zone of each node that runs one, so Nodes need not be watched.
 proxyEndpoints:
   apiVersion: discovery.k8s.io/v1

@@ -12,7 +12,7 @@ gateway-wildcards.map: { kind: map, requires: [gateways], whenAnySetting: [share
 streams.map: { kind: map, requires: [gateways], template: "<%~ group('stream-map') %>" }
 reserved-hosts.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-hosts') %>" }
 reserved-wildcards.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-wildcards') %>" }
-host-delegates.yaml: { kind: resources, whenAnySetting: [hostOwnership], template: "<%~ group('host-delegates') %>" }
+host-delegates.yaml: { kind: resources, whenAnySetting: [hostOwnership], maxBytes: 67108864, templateFile: host-claims/records.yaml.eta }
 zones.map: { kind: map, whenAnySetting: [zoneAwareRouting], templateFile: features/zones/zones.map.eta }
 log-names.map:
   kind: map

@@ -51,7 +51,7 @@ export function declareRoute(
       entryPoint,
       table: site.listener,
       host: site.hostname,
-      ...declaredReach(instance, match.path, namespace),
+      ...declaredReach(instance, { host: site.hostname, path: match.path }, namespace),
       precedenceHost: site.routeHostname,
       ...declaredMatch(match),
       rank: `${order} ${String(position).padStart(7, '0')}`,

@@ -15,16 +15,15 @@ export function declareStreamRoute(instance: RouteInstance, parents: RouteParent
     if (!parent || !listener) continue;
     const { port, hostname: limit = '*' } = listener;
     const entryPoint = gatewayEntryPoint(parent.gateway.namespace, parent.gateway.name, port);
-    // A connection to a TCP listener has no host.
-    const reach = listener.protocol === 'TCP' ? {} : declaredReach(instance, '/', parent.gateway.namespace);
     for (const hostname of hostnames) {
       // Hostnames that include the listener's all become that one, and the most specific of them wins.
+      const match = { host: includesHost(limit, hostname) ? hostname : limit, path: '/' };
       instance.traffic.route({
-        ...reach,
+        // A connection to a TCP listener has no host.
+        ...(listener.protocol !== 'TCP' && declaredReach(instance, match, parent.gateway.namespace)),
         entryPoint,
         table: id,
-        host: includesHost(limit, hostname) ? hostname : limit,
-        path: '/',
+        ...match,
         pathType: 'prefix',
         field: RULE_FIELD,
         backends: backends.get(split) ?? [],

@@ -6,3 +6,5 @@ export const IMPLEMENTATION_SPECIFIC = 'rendergate.dev/implementation-specific';
 export function isOwn(key: string): boolean {
   return key.startsWith(PREFIX);
 }
+
+export const CLASS_ANNOTATION = 'kubernetes.io/ingress.class';

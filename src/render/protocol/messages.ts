@@ -277,6 +277,8 @@ export interface ThreadApi
   resources: [{ readonly render: number }, readonly RenderedResource[]];
   /** Files of the accepted root; none without one. */
   acceptedFiles: [null, readonly FlatFile[]];
+  /** The text of one of its outputs, which can be of any kind. Empty without a root. */
+  acceptedText: [{ readonly name: string }, string];
   /** What the newest committed render knows of an object; nothing is rendered. */
   explain: [{ readonly object: ObjectRef }, Explanation];
   /** The narrowest sound check of the render, relative to the render `passed` if that is given. A render's plan does not change. */

@@ -353,6 +353,11 @@ export class Renderer {
     return this.#accepted === undefined ? [] : flatFiles(this.#accepted.state.outputs);
   }
 
+  acceptedText(name: string): string {
+    const output = this.#accepted?.state.outputs.get(name);
+    return output === undefined ? '' : (flatFiles(new Map([[name, output]]))[0]?.text ?? '');
+  }
+
   explain(ref: ObjectRef): Explanation {
     const state = this.#newest?.state ?? emptyState();
     return { ...explainObject(this.context.plan, state, ref), quarantine: this.quarantine.entry(ref) };

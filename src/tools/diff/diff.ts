@@ -11,6 +11,7 @@ import { examples, Summary } from '../../input/summary.js';
 import type { Unevaluated } from '../../input/unevaluated.js';
 import { withoutSupporting } from '../../manifests/gateway-kinds.js';
 import { refOf } from '../../render/protocol/objects.js';
+import { keepingOwners } from '../adopted-hosts.js';
 import { loadCommandConfig } from '../command-config.js';
 import { withEngine } from '../offline/with-engine.js';
 import { guardStderr } from '../review/github.js';
@@ -166,7 +167,7 @@ async function review(
   const all = [...cluster.objects(), ...changes.unreviewed, ...changes.reviewed.flatMap(({ writes }) => writes)];
   const assumed = await assumeObjects(options.strictReferences === true ? [] : parseStored(all), config);
   cluster.apply(assumed.objects);
-  const { titles: keys, ...withKeys } = await assumeKeys(config);
+  const { titles: keys, ...withKeys } = await assumeKeys(keepingOwners(config));
   const titles = [...assumed.titles, ...keys];
   return withEngine({ ...options, ...withKeys, cluster }, (engine) =>
     compareForRendergate(changes, { engine, inputConfig, classes, gateways, classProblem: undefined }, titles),

@@ -4,6 +4,7 @@ import type { ApiClient } from '../../cluster/client/api-client.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { NAME } from '../../install/manifest.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
+import { adoptionsOf } from '../adopted-hosts.js';
 import { copyCluster, withObjects } from '../cluster-copy.js';
 import { loadCommandConfig } from '../command-config.js';
 import { loadRenderConfig } from '../config-loader.js';
@@ -23,6 +24,7 @@ export interface LocalRender extends Pick<View, 'install' | 'configuration' | 'l
 }
 
 const SHIPPED_INSTEAD = 'this is what the shipped configuration would serve';
+const ASSUMED_ADOPTION = 'no permission to list the adopted hosts, so every shared host is assumed to be adopted';
 
 /** `onConfig` may reject the configuration before any object is read. */
 export async function withLocalRender<T>(
@@ -68,6 +70,7 @@ export async function withClusterRender<T>(
   const engine = new Engine({ config, cluster, ...readOnlyInputs(stored, gaps) });
   try {
     await engine.acceptUnchecked();
+    if (cluster.lacksRecords && adoptionsOf(engine).length > 0) gaps.add(ASSUMED_ADOPTION);
     const lacksEndpoints = cluster.isUnreadable('EndpointSlice', userNamespace) ? 'forbidden' : undefined;
     const about = { install: install?.namespace, configuration: accepted?.title, contextNamespace: client.namespace };
     return await work({ engine, gaps, lacksEndpoints, ...about });

@@ -9,13 +9,14 @@ import type { ObjectEvent } from '../../render/protocol/messages.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { valuesAt } from '../../store/json-path.js';
 import { UsageError } from '../../util/usage-error.js';
+import { adoptsHosts, sharedHostsOf } from '../adopted-hosts.js';
 import type { Engine } from '../offline/engine.js';
 import { type CommandEngineOptions, withEngine } from '../offline/with-engine.js';
 import { PLACEHOLDER, withoutBlockers } from './bypass.js';
 import type { Controller } from './controller.js';
 import { blocker, type Finding, findingsOf, generalFindings, settingFindings, type Trial } from './findings.js';
 import { booleanOf, IngressFields, stringsAt } from './ingress.js';
-import { type ClassGroup, installationsOf } from './installations.js';
+import { type ClassGroup, type ControllerReport, installationsOf } from './installations.js';
 import { NginxModel } from './nginx-model.js';
 import { missingObjects, outagesOf } from './outages.js';
 import { type IngressReport, type Report, reportOn } from './report.js';
@@ -45,7 +46,9 @@ export async function assess(
   const ingresses: IngressReport[] = [];
   const nginx = new NginxModel(cluster);
   cluster.apply([trial, ...foreign.map(removal)]);
+  const relevant: ControllerReport[] = [];
   for (const { groups, trialSettings, report: controller } of installations) {
+    const grants: [string, readonly string[]][] = [];
     const shared = settingFindings(controller.settings, config);
     for (const group of groups) {
       const report = { migrationReport: true, migratedClass: factsOf(group), unsupportedAccessRules: 'deny' };
@@ -56,15 +59,30 @@ export async function assess(
       ) as RenderConfig['extraContext'];
       const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
       cluster.apply(group.ingresses.map(inTrialClass));
-      ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, engine, nginx, shared))));
+      await withEngine(run, async (engine) => {
+        ingresses.push(...(await reportsOf(group, engine, nginx, shared)));
+        if (adoptsHosts(config)) for (const grant of Object.entries(await sharedHostsOf(engine))) grants.push(grant);
+      });
       cluster.apply(group.ingresses.map(removal));
     }
+    if (controller.name !== null || groups.some(({ isNginx }) => isNginx) || grants.length > 0)
+      relevant.push(withGrants(controller, grants));
   }
   ingresses.sort((a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'));
-  const relevant = installations
-    .filter(({ report, groups }) => report.name !== null || groups.some(({ isNginx }) => isNginx))
-    .map(({ report }) => report);
   return { ingresses, controllers: relevant };
+}
+
+/** An Ingress that moves on its own arrives after the adoption, so each host that namespaces share needs a grant. */
+function withGrants(report: ControllerReport, found: readonly [string, readonly string[]][]): ControllerReport {
+  if (found.length === 0) return report;
+  const byHost = [...Map.groupBy(found, ([host]) => host)];
+  const grants = Object.fromEntries(byHost.map(([host, all]) => [host, [...new Set(all.flatMap(([, to]) => to))]]));
+  const message = 'these namespaces share a host; without its grant, only the first of them to move could use the host';
+  return {
+    ...report,
+    values: overlay(report.values, { extraContext: { hostOwnership: { grants } } }, 'keep') as object,
+    settings: [...report.settings, { name: 'hostOwnership.grants', status: 'translated', message }],
+  };
 }
 
 /** What the templates cannot read from one Ingress, and need to tell whether a difference is noticeable. */

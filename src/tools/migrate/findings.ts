@@ -50,7 +50,7 @@ export function findingsOf(events: readonly ObjectEvent[], trial: Trial): Findin
   const lacksSecret = events.some(({ reason }) => reason === 'SecretMissing' || reason === 'NoTlsSecret');
   return events.flatMap((event) => {
     const { type, reason, denial, compatibility } = event;
-    if (denial !== undefined)
+    if (denial !== undefined && type === 'Warning')
       return [{ ...blocker(`${denial.field}: ${denial.reason}`, denial.field), fix: denial.fix }];
     if (type !== 'Warning' || REPEATED.includes(reason)) return [];
     const { differs = true, lostTo = '', annotation } = compatibility ?? {};

@@ -6,7 +6,9 @@ import { createRuntime, openChecker, type Runtime, type RuntimeOptions } from '.
 import type { CheckOutcome } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { warn } from '../../input/summary.js';
+import { NAME } from '../../install/manifest.js';
 import type { OfflineCluster } from '../../manifests/offline-cluster.js';
+import { renderedObjects } from '../../manifests/rendered-objects.js';
 import { type ReconcileReport, STAYS } from '../../reconcile/coordinator.js';
 import { refKey } from '../../render/protocol/keys.js';
 import { RenderHandles } from '../../render/host/render-handles.js';
@@ -116,6 +118,24 @@ export class Engine {
     this.cluster.apply(changes);
     admission.shown(changes, coordinator.change(changes));
     return coordinator.settled();
+  }
+
+  /** The objects that the accepted render has for the resources with `renderedIn`. A server would have applied them. */
+  async records(): Promise<readonly ObjectChange[]> {
+    const records: ObjectChange[] = [];
+    for (const resource of this.config.watchedResources) {
+      if (resource.renderedIn === undefined) continue;
+      const namespace = this.cluster.objectsOf(resource.alias)[0]?.namespace ?? NAME;
+      const text = await this.host.request('acceptedText', { name: resource.renderedIn });
+      records.push(...renderedObjects({ ...resource, namespaces: resource.namespaces ?? [namespace] }, text));
+    }
+    return records;
+  }
+
+  /** Stores the `records`, as the server's watch would deliver them. */
+  async readBack(): Promise<void> {
+    const changed = (await this.records()).filter((record) => this.cluster.get(record)?.text !== record.text);
+    if (changed.length > 0) await this.store(changed);
   }
 
   /** Renders the stored objects, without those in quarantine. */

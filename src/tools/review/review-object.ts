@@ -93,6 +93,7 @@ async function judge(
   if (classProblem !== undefined && object.skipped === undefined)
     return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
   if (notServed?.isError === true) return { judgement: withoutWork(unjudged('no-gateway', notServed.message)) };
+  if (engine.host.rooted) await engine.readBack();
   return { judgement: explainNoRoot(await engine.judge(scope.change, { handles }), engine), reviewed: scope.change };
 }
 

@@ -6,10 +6,11 @@ import { IngressClasses } from '../../input/ingress-classes.js';
 import type { InputOptions } from '../../input/options.js';
 import { assertOneStdin } from '../../input/read-input.js';
 import { loadResources } from '../../input/resources.js';
-import { Summary } from '../../input/summary.js';
-import { refKey } from '../../render/protocol/keys.js';
+import { Summary, warn } from '../../input/summary.js';
+import { refKey, refLabel } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { compileDropped, ingest } from '../../store/canonical.js';
+import { adoptionsOf, keepingOwners } from '../adopted-hosts.js';
 import { loadCommandConfig } from '../command-config.js';
 import { requestAbout } from '../offline/admission-request.js';
 import type { Engine } from '../offline/engine.js';
@@ -70,7 +71,8 @@ async function reviewAll(
   const direction = options.operation === 'DELETE' ? -1 : 1;
   const ordered = [...posted].sort((a, b) => direction * (a.object.rank - b.object.rank));
   const results: ReviewJson[] = [];
-  await withEngine({ ...options, config, cluster }, async (engine) => {
+  await withEngine({ ...options, config: keepingOwners(config), cluster }, async (engine) => {
+    await warnAboutStoredSharing(valid, engine);
     await removeFaulty(valid, engine);
     for (const one of new Set([...newClasses, ...ordered]))
       results[posted.indexOf(one)] = await reviewOne(one, { ...run, engine, gateways, classProblem });
@@ -109,7 +111,7 @@ function printNothing(options: ReviewOptions): number {
  * An older fault therefore counts against a change of the faulty object or its inputs, which the webhook would allow.
  */
 async function removeFaulty(posted: readonly Posted[], engine: Engine): Promise<void> {
-  const denied = engine.events.filter(({ denial }) => denial !== undefined);
+  const denied = engine.events.filter(({ denial, type }) => denial !== undefined && type === 'Warning');
   const quarantined = new Set([...engine.runtime.coordinator.quarantined, ...denied].map(refKey));
   if (quarantined.size === 0) return;
   const stored = await alreadyStored(posted, engine);
@@ -120,6 +122,18 @@ async function removeFaulty(posted: readonly Posted[], engine: Engine): Promise<
     if (!faulty.includes(change) && readers.some((reader) => quarantined.has(refKey(reader)))) faulty.push(change);
   }
   if (faulty.length > 0) await engine.store(faulty.map((change) => ({ ...change, text: undefined })));
+}
+
+/** If the resources already contain the change, nothing shows whether it is what makes a host shared. */
+async function warnAboutStoredSharing(posted: readonly Posted[], engine: Engine): Promise<void> {
+  const shared = new Set(adoptionsOf(engine).flatMap(({ denial }) => denial?.value ?? []));
+  if (shared.size === 0) return;
+  for (const change of await alreadyStored(posted, engine)) {
+    const host = [...shared].find((one) => change.text?.includes(JSON.stringify(one)));
+    if (host === undefined) continue;
+    const cause = `--resources already contains it, and other namespaces use ${host}`;
+    warn(`${refLabel(change)}: not checked whether it may share its host: ${cause}; use rendergate diff --git`);
+  }
 }
 
 /** The changes that the resources already contain. */

@@ -6,6 +6,8 @@ import type { PodStatus, Problem, StatusReport } from './report.js';
 /** The text shows this many. JSON has them all. */
 const MAX_PROBLEMS = 30;
 const MAX_DENIALS = 10;
+const ADOPTED_TITLE =
+  'Adopted hosts. To keep them shared in a rebuilt cluster, copy these to extraContext.hostOwnership.grants';
 
 export function statusLines(report: StatusReport): readonly string[] {
   const { namespace, configuration, servers, proxies, followers, routes, denials, problems, warnings, gaps } = report;
@@ -36,6 +38,7 @@ export function statusLines(report: StatusReport): readonly string[] {
       ['FOLLOWER', 'STATE'],
       (followers ?? []).map(({ name, state }) => [printable(name), state]),
     ),
+    ...section(ADOPTED_TITLE, Object.entries(report.adoptedHosts ?? {}), MAX_PROBLEMS, (grant) => [grantLine(grant)]),
     ...section('Recent denials', denials, MAX_DENIALS, ({ time, user, operation, object, count, message }) => [
       `${time.slice(0, 19)}Z ${user}: ${operation} ${object}${count > 1 ? ` (${count} times)` : ''}`,
       `  ${message}`,
@@ -52,6 +55,10 @@ export function attentionLines(problems: readonly Problem[], gaps: readonly stri
     ...section('Could not be seen', gaps, Infinity, (gap) => [gap]),
     ...section('Needs attention', problems, MAX_PROBLEMS, problemLines),
   ];
+}
+
+function grantLine([host, namespaces]: readonly [string, readonly string[]]): string {
+  return `"${host}": ["${namespaces.join('", "')}"]`;
 }
 
 function problemLines({ subject, type, cause, fix }: Problem): string[] {

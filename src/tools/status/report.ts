@@ -1,6 +1,7 @@
 // The JSON of `rendergate status` (docs/guides/status.md).
 import type { ConfigRevision } from '../../app/iterations/config-revision.js';
 import type { RecordedDenial } from '../../cluster/status/denial-event.js';
+import type { Grants } from '../../config/shipped-contract.js';
 import type { RouteState } from '../../render/protocol/route-report.js';
 
 export interface Problem {
@@ -54,6 +55,8 @@ export interface StatusReport {
   readonly followers?: readonly FollowerStatus[];
   readonly routes: Readonly<Partial<Record<RouteState, number>>>;
   readonly expiringCertificates: readonly CertificateStatus[];
+  /** Only for a whole install with HAProxy. In the form of `hostOwnership.grants`. */
+  readonly adoptedHosts?: Grants;
   /** The newest first. */
   readonly denials: readonly RecordedDenial[];
   readonly problems: readonly Problem[];

@@ -7,6 +7,7 @@ import { openClusterView } from '../live/cluster-view.js';
 import { findInstall, HiddenInstallError, Install, NO_INSTALL } from '../live/install.js';
 import { readReports } from '../live/reports.js';
 import type { View } from '../live/view.js';
+import { adoptionFindings } from './adoption.js';
 import { recentDenials } from './denials.js';
 import { followerFindings } from './followers.js';
 import { statusLines } from './format.js';
@@ -62,6 +63,7 @@ async function ofInstall(install: Install): Promise<StatusReport> {
     proxyFindings(install, servers.leader),
     publicationOf(install, servers.leader),
   ]);
+  const { adoptedHosts, problems: unstored } = await adoptionFindings(install, published !== undefined);
   // The state of the Pods is worth showing even if the routes cannot be read.
   const view = await install.attempt('the routes', () => openClusterView(client, { installNamespace: namespace }));
   const { routes, expiringCertificates, problems, warnings } =
@@ -73,8 +75,9 @@ async function ofInstall(install: Install): Promise<StatusReport> {
     proxies: proxies.items,
     routes,
     expiringCertificates,
+    adoptedHosts,
     denials,
-    problems: [...servers.problems, ...proxies.problems, ...problems],
+    problems: [...servers.problems, ...proxies.problems, ...unstored, ...problems],
     warnings: [...servers.warnings, ...proxies.warnings, ...warnings],
     gaps: [...new Set([...install.gaps, ...(view?.gaps ?? [])])],
   };

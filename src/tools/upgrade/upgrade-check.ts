@@ -1,11 +1,14 @@
 // `rendergate upgrade-check` (docs/guides/upgrade.md#the-upgrade-check).
 import { type KubeOptions, readsCluster } from '../../app/startup/kube-options.js';
+import { NEW_DEFAULTS } from '../../config/shipped-contract.js';
 import type { InputOptions } from '../../input/options.js';
 import { warn } from '../../input/summary.js';
 import { messageOf } from '../../util/system-error.js';
 import { UsageError } from '../../util/usage-error.js';
 import { loadCommandConfig } from '../command-config.js';
+import type { LoadedConfig } from '../config-loader.js';
 import { checkLostRoutes } from './lost-routes.js';
+import { checkNewDefaults } from './new-defaults.js';
 import { checkStoredConfig } from './stored-config.js';
 
 export interface UpgradeCheckOptions extends InputOptions, KubeOptions {
@@ -24,7 +27,7 @@ export async function checkUpgrade(options: UpgradeCheckOptions): Promise<void> 
   const { from, chartObjects, bestEffort = false } = options;
   if (chartObjects !== undefined && !readsCluster(options))
     throw new UsageError('--chart-objects compares with a running install; pass --kube instead of --resources');
-  if (from !== undefined && from.localeCompare(OLDEST_RELEASE, 'en', { numeric: true }) < 0)
+  if (from !== undefined && isAfter(OLDEST_RELEASE, from))
     warn(`an install of release ${from} cannot be upgraded directly; upgrade it to ${OLDEST_RELEASE} first`);
   const deadline = bestEffort ? setTimeout(giveUp, BEST_EFFORT_MS) : undefined;
   const run = async (subject: string, check: () => Promise<number>): Promise<void> => {
@@ -36,11 +39,19 @@ export async function checkUpgrade(options: UpgradeCheckOptions): Promise<void> 
       warn(`${subject} were not checked: ${messageOf(error)}`);
     }
   };
-  await run('the new settings', () => checkNewConfig(options));
+  let loaded: LoadedConfig | undefined;
+  await run('the new settings', async () => {
+    loaded = await loadCommandConfig(options);
+    process.stdout.write('This release accepts the new configuration.\n');
+    return 0;
+  });
   if (readsCluster(options)) await run('the settings in use', () => checkStoredConfig(options));
   // The routes are compared with those of the stored configuration, so that has to load.
+  const next = process.exitCode === 1 ? undefined : loaded;
   if (chartObjects !== undefined && process.exitCode !== 1)
     await run('the routes', () => checkLostRoutes(options, chartObjects));
+  if (next !== undefined && (from === undefined || !isAfter(from, NEW_DEFAULTS.release)))
+    await run('the effects of the new defaults', () => checkNewDefaults(options, next));
   clearTimeout(deadline);
 }
 
@@ -49,9 +60,6 @@ function giveUp(): void {
   process.exit();
 }
 
-/** Throws if the configuration is refused. */
-async function checkNewConfig(options: UpgradeCheckOptions): Promise<number> {
-  await loadCommandConfig(options);
-  process.stdout.write('This release accepts the new configuration.\n');
-  return 0;
+function isAfter(version: string, other: string): boolean {
+  return version.localeCompare(other, 'en', { numeric: true }) > 0;
 }

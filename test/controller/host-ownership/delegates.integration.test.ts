@@ -39,7 +39,7 @@ it('a delegate never becomes the owner, through a rename, a restart and a reinst
     await serves('blog_web', 'shop_again');
 
     rmSync(join(resources, 'blog.json'));
-    await until(() => readFileSync(join(server.current, 'host-delegates.yaml'), 'utf8').trim() === '');
+    await until(() => !readFileSync(join(server.current, 'host-delegates.yaml'), 'utf8').includes('host-delegate-'));
   } finally {
     await server.stop();
     scratch.remove();

@@ -223,7 +223,7 @@ describe('the mode grants', () => {
       [site('web/x', 10, [SHOP]), 'is granted to the namespace shop'],
       [site('news/x', 10, ['blog.apps.test']), 'belongs to the namespace blog'],
       [site('news/x', 10, ['*.apps.test']), 'is granted to no namespace'],
-      [site('news/x', 10, ['news.test']), 'grant it to news in extraContext.hostOwnership.grants'],
+      [site('news/x', 10, ['news.test']), 'extraContext.hostOwnership.grants: {"news.test": ["news"]}'],
       [site('news/x', 10, [`news.test${CHALLENGE}`]), 'solverNamespaces'],
       [
         ingress('news', 'x', { defaultBackend: to('web') }, {}, at(10)),
@@ -235,7 +235,7 @@ describe('the mode grants', () => {
   });
 
   it.each([
-    [{ mode: false }, 'use one of none, first, grants'],
+    [{ mode: false }, 'use one of adopt, first, grants, none'],
     [{ mode: 'first', grants: { 'Shop.test': ['shop'] } }, 'use a host in lower case'],
     [{ mode: 'first', grants: { [SHOP]: 'shop' } }, 'give a list of namespaces'],
   ])('refuses the setting %j', (hostOwnership, fix) => {
@@ -243,8 +243,11 @@ describe('the mode grants', () => {
   });
 
   it('refuses grants without a mode', async () => {
-    const verdict = await checkConfig(shippedWith({ hostOwnership: { grants } }), new AbortController().signal);
-    expect(verdict).toMatchObject({ kind: 'refused', message: expect.stringContaining('set first or grants') });
+    const verdict = await checkConfig(
+      shippedWith({ hostOwnership: { mode: null, grants } }),
+      new AbortController().signal,
+    );
+    expect(verdict).toMatchObject({ kind: 'refused', message: expect.stringContaining('set adopt, first or grants') });
   });
 });
 
@@ -267,8 +270,8 @@ it('executes as many instances for a review among few and many owners', async ()
   expect(counts[1]).toEqual(counts[0]);
 });
 
-it('is off by default, and says so to an owner that delegates', async () => {
-  const open = await openCluster([...PLATFORM, owner]);
+it('can be turned off, and says so to an owner that delegates', async () => {
+  const open = await openCluster([...PLATFORM, owner], { hostOwnership: { mode: 'none' } });
   expect(await denial(site('blog/x', 20, [`${SHOP}/login`]), open)).toBe('');
   expect((await open.review(delegating(owner, `${SHOP}=blog`))).warnings.join(' ')).toContain('host ownership is off');
 });

@@ -19,7 +19,7 @@ import type { AccessKeys, Identity } from './keys.js';
 import { REVIEWED_STEPS } from './history.js';
 import { PROTECTION } from './protection.js';
 import { OUTER_PROXIES } from './proxy-chains.js';
-import { COMPATIBLE_CLASS, gatewayOf, grantsOf, sharedGatewayObjects } from './manifests.js';
+import { COMPATIBLE_CLASS, gatewayOf, earlierUsersOf, grantsOf, sharedGatewayObjects } from './manifests.js';
 import { Pods } from './pods.js';
 import type { Settings } from './settings.js';
 import { GRACE_MS, Timeline } from './timeline.js';
@@ -161,7 +161,11 @@ export class Batch {
     if (ownsLimits) installation.store.put(...ownerObjects([network.proxy], await rotated(undefined)));
     if (hasSharedGateway) installation.store.put(...sharedGatewayObjects(this.options.keys));
     await this.#write(true);
+    const earlier = hasOwnership ? [] : this.#trials.flatMap(({ state }) => earlierUsersOf(state));
+    installation.store.put(...earlier);
     await installation.start();
+    installation.store.remove(...earlier);
+    await this.#write(true);
     // The start does not wait for a provider.
     await installation.until("the providers' keys", () =>
       providers.every(

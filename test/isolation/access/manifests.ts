@@ -66,6 +66,14 @@ export function grantsOf(state: State): [host: string, namespaces: string[]][] {
   ];
 }
 
+/** With default settings, the tenants may share only what they shared at the first start. These objects exist only then. */
+export function earlierUsersOf(state: State): object[] {
+  const using = (tenant: TenantIndex, hosts: string[]): object =>
+    ingress(namespaceOf(state, tenant), 'earlier', { rules: hosts.map((host) => ({ host })) });
+  const hosts = [hostOf(state), aliasOf(state), `www.${hostOf(state)}`];
+  return [using(0, hosts), using(1, hosts), using(OUTSIDER, [wildcardOf(state)])];
+}
+
 export function manifestsOf(state: State, fixtures: Fixtures): object[] {
   return [
     ...([0, 1, OUTSIDER] as const).flatMap((tenant) => tenantObjects(state, tenant, fixtures)),

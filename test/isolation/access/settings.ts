@@ -2,6 +2,7 @@
 import { Random } from '../../fuzz/random.js';
 
 export interface Settings {
+  /** The mode `first`, with grants. Otherwise the default applies, and the hosts of the history are adopted. */
   readonly hasOwnership: boolean;
   readonly hasGlobalAuth: boolean;
   readonly hasTrustedProxy: boolean;

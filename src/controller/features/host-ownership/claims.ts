@@ -3,6 +3,9 @@ import { sortBy, unique } from 'rendergate';
 import type { Rank } from '../../common/cells.js';
 import { parseRank, rankOf } from '../../common/claims.js';
 import type { Instance, Subject } from '../../common/instance.js';
+import type { ConfigMap } from '../../common/kubernetes.js';
+import { entryOf, isLate } from './adopted-list.js';
+import { adoptsHosts, EVERYONE } from './settings.js';
 
 /** By alias. `field` is where the kind names its hosts. */
 const KINDS: Record<string, { kind: string; field: string }> = {
@@ -27,35 +30,71 @@ export function claimantOf(rank: Rank): Subject & { title: string; field: string
 
 /** The wildcards that include a host or a narrower wildcard, the most specific first. */
 export function wildcardsAbove(host: string): string[] {
-  const labels = host.replace(/^\*\./, '').split('.');
-  return labels.slice(1).map((_, at) => ['*', ...labels.slice(at + 1)].join('.'));
+  const wildcards: string[] = [];
+  for (let dot = host.indexOf('.', host[0] === '*' ? 2 : 0); dot !== -1; dot = host.indexOf('.', dot + 1))
+    wildcards.push(`*${host.slice(dot)}`);
+  return wildcards;
 }
 
-/** @param recorded The hosts that the object came to as a delegate. It asks for them without a claim. */
-export function claimHosts(instance: Instance, given: string[], recorded: string[]): void {
+/** These go before the time in the rank of a claim, so that it precedes or follows all others. */
+const ADOPTED = '!';
+const LATE = '~~';
+/** Without a creation time, an object that delegates a host comes before the others, which may be its delegates. */
+const DELEGATING = '}';
+
+export function hasAge(claim: Rank): boolean {
+  return !/^[~}]+ /.test(claim);
+}
+
+export function isAdopted(claim: Rank): boolean {
+  return claim.startsWith(ADOPTED);
+}
+
+/** In the mode `adopt`, rules without a host belong to nobody. */
+export function claimableHosts({ extraContext }: Pick<Instance, 'extraContext'>, given: string[]): string[] {
+  const hosts = given.length > 1 ? sortBy(unique(given)) : given;
+  return adoptsHosts(extraContext) ? hosts.filter((host) => host !== '*') : hosts;
+}
+
+interface ClaimContext {
+  /** The hosts that the object came to as a delegate. It asks for them without a claim. */
+  recorded: string[];
+  /** The adopted hosts. */
+  list: ConfigMap | undefined;
+  delegations: { host: string }[];
+}
+
+export function claimHosts(instance: Instance, hosts: string[], { recorded, list, delegations }: ClaimContext): void {
   const { shared, renderSubject } = instance;
-  const rank = claimRank(instance);
-  const hosts = sortBy(unique(given));
+  const { namespace } = renderSubject;
+  const key = claimRank(instance);
+  const byAge = (isLate(instance) ? LATE + key : key) as Rank;
   const examples = new Map<string, string>();
+  const wildcards: [string, Rank][] = [];
+  if (recorded.length > 0) shared.publish('as delegate', key, recorded);
   const delegated = new Set(recorded);
-  if (delegated.size > 0) shared.publish('as delegate', rank, recorded);
-  for (const host of hosts.filter((one) => !delegated.has(one))) {
-    shared.publish('oldest', host, rank, { rank, title: null });
+  const delegating = new Set(hasAge(key) ? [] : delegations.map(({ host }) => host));
+  for (const host of hosts) {
+    if (delegated.has(host)) continue;
+    const entry = entryOf(list, host);
+    const rank = (entry.includes(namespace) ? ADOPTED + key : delegating.has(host) ? DELEGATING + key : byAge) as Rank;
+    if (isAdopted(rank)) publishEntry(instance, host, entry);
+    if (host.startsWith('*.')) wildcards.push([host, rank]);
+    else shared.publish('oldest', host, rank, { rank, title: null });
     for (const wildcard of wildcardsAbove(host)) if (!examples.has(wildcard)) examples.set(wildcard, host);
   }
   for (const [wildcard, host] of examples) {
-    shared.publish(`below ${wildcard}`, renderSubject.namespace, { host, rank }, { rank, title: null });
+    shared.publish(`below ${wildcard}`, namespace, { host, rank: byAge }, { rank: byAge, title: null });
   }
-  shared.publish('hosts', rank, hosts);
+  if (wildcards.length > 0) shared.publish('wildcards', key, wildcards);
+  if (renderSubject.alias !== 'ingresses') shared.publish('hosts', key, hosts);
 }
 
-type Reader = Pick<Instance, 'item' | 'renderSubject' | 'shared'>;
-
-/** Undefined if this controller does not serve the object. */
-export function claimedHosts(instance: Reader): string[] | undefined {
-  return instance.shared.select('host-claims', 'hosts', claimRank(instance));
+function publishEntry({ shared, renderSubject }: Instance, host: string, entry: string[]): void {
+  shared.publish('adopted', host, entry);
+  if (entry.includes(EVERYONE)) shared.publish('open', `${renderSubject.namespace} ${host}`, true);
 }
 
-export function delegatedHosts(instance: Reader): string[] {
+export function delegatedHosts(instance: Pick<Instance, 'item' | 'renderSubject' | 'shared'>): string[] {
   return instance.shared.select('host-claims', 'as delegate', claimRank(instance)) ?? [];
 }

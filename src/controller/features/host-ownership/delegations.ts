@@ -29,7 +29,8 @@ export function checkDelegations(value: string, context: ParseContext): void {
 }
 
 export function readDelegations({ item }: Pick<Instance, 'item'>): Parsed {
-  return parseDelegations(String(item.metadata.annotations?.[DELEGATE_HOSTS] ?? ''));
+  const value = item.metadata.annotations?.[DELEGATE_HOSTS];
+  return value ? parseDelegations(String(value)) : { delegations: [] };
 }
 
 function parseDelegations(value: string): Parsed {
@@ -47,9 +48,8 @@ function parseDelegation(entry: string): Delegation | undefined {
   return { host, path: pathKey(path).toLowerCase().replace(/\/?$/, '/'), to };
 }
 
-export function publishDelegations(instance: Instance): void {
-  const { shared, renderSubject } = instance;
-  for (const { host, path, to } of readDelegations(instance).delegations) {
+export function publishDelegations({ shared, renderSubject }: Instance, delegations: Delegation[]): void {
+  for (const { host, path, to } of delegations) {
     const isWildcard = host.startsWith('*.');
     if (isWildcard && path === '/' && to === EVERYONE)
       shared.publish('open', `${renderSubject.namespace} ${host}`, true);

@@ -1,12 +1,16 @@
 // Whether an object may serve a host. Every front end asks here, and leaves out the hosts that are refused.
-import type { Instance } from '../../common/instance.js';
-import { blocking } from '../../common/prerequisites.js';
+import { type Instance, objectKey } from '../../common/instance.js';
+import { reportNewDefault } from '../../common/new-defaults.js';
+import { blocking, denialOptions } from '../../common/prerequisites.js';
 import type { RouteProblem } from '../../common/problems.js';
 import { literalPrefix } from '../../common/regex.js';
-import { claimedHosts, delegatedHosts } from './claims.js';
-import { DELEGATE_HOSTS, delegatedPaths } from './delegations.js';
+import { isAdoptable } from './adoption.js';
+import { delegatedHosts, isAdopted } from './claims.js';
+import { delegatedPaths, isOpenedBy } from './delegations.js';
+import { sharingFix, solverFix } from './fixes.js';
+import { holdsServedKey } from './key-holders.js';
 import { describeOwners, grantOf, isOwner, type Owners, ownersOf } from './owners.js';
-import { enforcesOwnership } from './settings.js';
+import { adoptsHosts, enforcesOwnership } from './settings.js';
 
 export const HOST_NOT_OWNED = 'HostNotOwned';
 
@@ -24,54 +28,85 @@ export interface HostRequest {
   parentNamespace?: string;
 }
 
+/** `paths` are those outside the `delegated` ones. */
+type Refusal = { owners: Owners | undefined; delegated: string[]; paths: string[] };
+
+/** An object that awaits adoption is served. Only a change that newly asks for such a host is denied. */
 export function hostProblem(instance: Instance, request: HostRequest): RouteProblem | undefined {
-  const { extraContext, renderSubject } = instance;
-  if (!enforcesOwnership(extraContext)) return undefined;
-  const { host, field, uses, isSolver, parentNamespace } = request;
-  const { namespace } = renderSubject;
-  const parent = host === '*' ? parentNamespace : undefined;
-  const owners = parent ? withParent(instance, parent) : ownersOf(instance, host);
-  if (owners && isOwner(instance, owners)) return undefined;
-  // The components that publish claims exist only if the configuration itself has the setting.
-  if (!claimedHosts(instance)) throw new Error("set hostOwnership in the configuration, not in a test's extraContext");
-  // A solver proves control of its host to a certificate authority, so only a host without an owner is free to all.
-  // A wildcard or "*" can include hosts that have one.
-  const isFree = !owners && !host.startsWith('*');
-  if (isSolver && (isFree || extraContext.hostOwnership?.solverNamespaces?.includes(namespace))) return undefined;
-
-  const delegated = owners && !owners.isOverlap ? delegatedPaths(instance, owners.namespaces, namespace, host) : [];
-  const isDelegated = (path: string): boolean => delegated.some((prefix) => path.toLowerCase().startsWith(prefix));
-  const paths = typeof uses === 'string' || uses.length === 0 ? ['/'] : uses;
-  const outside = paths.find((path) => !isDelegated(path));
-  if (outside === undefined) return undefined;
-
-  const what = typeof uses === 'string' ? `${uses} affects the whole host` : `the path ${outside} is outside it`;
-  const partly = delegated[0] ? `; ${delegated[0]} is delegated to ${namespace}, but ${what}` : '';
-  const reason = parent
-    ? `takes every host of a listener in the namespace ${parent}${partly}`
-    : `${host === '*' ? 'a rule without a host' : host} ${owners ? describeOwners(host, owners) : 'has no owner'}${partly}`;
+  const refusal = refusalOf(instance, request);
+  if (!refusal) return undefined;
+  const { host, field, isSolver } = request;
+  const { owners, paths } = refusal;
+  const reason = describeRefusal(instance, request, refusal);
   const isOrphan = !owners && delegatedHosts(instance).includes(host);
-  const fix = isOrphan ? ORPHAN_FIX : fixOf(request, namespace, owners);
+  const usual = (): string => (isSolver ? solverFix(instance, host) : sharingFix(instance, host, paths, owners));
+  const fix = isOrphan ? ORPHAN_FIX : usual();
   // A stored claim would inherit the host when its owner leaves, so it cannot wait for a delegation.
   const prerequisite = blocking('have the host delegated, granted or released', 'apply this object');
-  const deny = { field, reason, value: host, fix, ownChangesOnly: true, prerequisite };
+  const isOwnStep = owners?.isOverlap && adoptsHosts(instance.extraContext);
+  const deny = { field, reason, value: host, fix, ownChangesOnly: true, ...(!isOwnStep && { prerequisite }) };
+  if (owners && !isSolver && isAdoptable(instance, host, owners)) {
+    const message = `${objectKey(instance)}: ${host} is shared with other namespaces, and stays so`;
+    instance.event('Normal', 'HostAdopted', message, denialOptions(deny));
+    return undefined;
+  }
+  if (adoptsHosts(instance.extraContext))
+    reportNewDefault(instance, { effect: `is no longer served, because ${reason}`, step: fix, closes: true });
   return { field, reason: HOST_NOT_OWNED, message: `${reason}, so it is not served here; ${fix}`, deny };
+}
+
+/** Whether the object may set what applies to all paths of the host. */
+export function hasWholeHost(instance: Instance, host: string): boolean {
+  const refusal = refusalOf(instance, { host, field: '', uses: [] });
+  return !refusal || Boolean(refusal.owners && isAdoptable(instance, host, refusal.owners));
+}
+
+/** In the mode `adopt`, any namespace can list a wildcard in spec.tls, or open one for itself. Neither gives it the hosts below. */
+export function isGuestOnWildcard(instance: Instance, wildcard: string): boolean {
+  if (!adoptsHosts(instance.extraContext)) return false;
+  if (!hasWholeHost(instance, wildcard)) return true;
+  const { claim, namespaces = [], host = wildcard } = ownersOf(instance, wildcard) ?? {};
+  return claim !== undefined && !isAdopted(claim) && isOpenedBy(instance, namespaces, host);
+}
+
+function refusalOf(instance: Instance, { host, uses, isSolver, parentNamespace }: HostRequest): Refusal | undefined {
+  const { extraContext, renderSubject } = instance;
+  if (!enforcesOwnership(extraContext)) return undefined;
+  if (host === '*' && adoptsHosts(extraContext) && !grantOf(instance, host)) return undefined;
+  const owners = host === '*' && parentNamespace ? withParent(instance, parentNamespace) : ownersOf(instance, host);
+  if (owners && isOwner(instance, owners)) return undefined;
+  if (isSolver && maySolve(instance, host, owners)) return undefined;
+
+  const { namespace } = renderSubject;
+  const delegated = owners && !owners.isOverlap ? delegatedPaths(instance, owners.namespaces, namespace, host) : [];
+  const wanted = typeof uses === 'string' || uses.length === 0 ? ['/'] : uses;
+  const paths = wanted.filter((path) => !delegated.some((prefix) => path.toLowerCase().startsWith(prefix)));
+  return paths.length > 0 ? { owners, delegated, paths } : undefined;
+}
+
+/** A solver proves control of its host to a certificate authority, so only a host without an owner is free to all. */
+function maySolve(instance: Instance, host: string, owners: Owners | undefined): boolean {
+  const { extraContext, renderSubject } = instance;
+  if (extraContext.hostOwnership?.solverNamespaces?.includes(renderSubject.namespace)) return true;
+  // A wildcard or "*" can include hosts that have an owner.
+  if (host.startsWith('*')) return false;
+  return !owners || (adoptsHosts(extraContext) && holdsServedKey(instance, host, owners));
+}
+
+function describeRefusal(
+  { renderSubject: { namespace } }: Instance,
+  { host, uses, parentNamespace }: HostRequest,
+  { owners, delegated, paths }: Refusal,
+): string {
+  const what = typeof uses === 'string' ? `${uses} affects the whole host` : `the path ${paths[0]} is outside it`;
+  const partly = delegated[0] ? `; ${delegated[0]} is delegated to ${namespace}, but ${what}` : '';
+  if (host === '*' && parentNamespace)
+    return `takes every host of a listener in the namespace ${parentNamespace}${partly}`;
+  return `${host === '*' ? 'a rule without a host' : host} ${owners ? describeOwners(host, owners) : 'has no owner'}${partly}`;
 }
 
 function withParent(instance: Instance, parentNamespace: string): Owners {
   return { namespaces: [parentNamespace, ...(grantOf(instance, '*')?.namespaces ?? [])], host: '*' };
-}
-
-function fixOf({ host, isSolver }: HostRequest, namespace: string, owners: Owners | undefined): string {
-  if (isSolver) {
-    const exemption = `ask the operator to add ${namespace} to extraContext.hostOwnership.solverNamespaces`;
-    return host.startsWith('*') ? `name the host of the certificate, or ${exemption}` : exemption;
-  }
-  const own = host.startsWith('*') ? 'name your own hosts' : 'use another host';
-  const [owner] = owners?.isOverlap ? [] : (owners?.namespaces ?? []).filter((one) => one !== '*');
-  return owner
-    ? `${own}, or ask ${owner} for the annotation ${DELEGATE_HOSTS}: "${host}=${namespace}"`
-    : `${own}, or ask the operator to grant it to ${namespace} in extraContext.hostOwnership.grants`;
 }
 
 /** The text with which all paths of an expression start. /blog(/|$) counts as /blog/, as the prefix /blog does. */

@@ -4,7 +4,8 @@ import { sortBy } from 'rendergate';
 import type { Rank } from '../../common/cells.js';
 import { namespaceOf } from '../../common/claims.js';
 import { type Instance, objectKey } from '../../common/instance.js';
-import { claimRank } from '../../features/host-ownership/claims.js';
+import { isAwaited } from '../../features/host-ownership/adopted-list.js';
+import { claimRank, isAdopted } from '../../features/host-ownership/claims.js';
 import { ownersOf } from '../../features/host-ownership/owners.js';
 import { enforcesOwnership } from '../../features/host-ownership/settings.js';
 import { broaderHolder, type Holder, holderOf, type PortHolders } from './holders.js';
@@ -84,10 +85,12 @@ function ownersListener(instance: Instance, holders: PortHolders, host: string, 
   return undefined;
 }
 
-function isTenantWildcard({ renderSubject }: Instance, holder: Holder | undefined): boolean {
-  return Boolean(
-    holder && hostnameOf(holder).startsWith('*.') && namespaceOfHolder(holder) !== renderSubject.namespace,
-  );
+/** An adopted wildcard keeps the hosts that it had. */
+function isTenantWildcard(instance: Instance, holder: Holder | undefined): boolean {
+  if (!holder || !hostnameOf(holder).startsWith('*.')) return false;
+  if (namespaceOfHolder(holder) === instance.renderSubject.namespace || isAwaited(instance)) return false;
+  const claim = instance.shared.select('host-wildcards', 'oldest', hostnameOf(holder));
+  return !(claim && isAdopted(claim));
 }
 
 function hostnameOf({ listener }: Holder): string {

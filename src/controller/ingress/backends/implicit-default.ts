@@ -4,8 +4,8 @@ import { identifier } from 'rendergate';
 import { accessSettings } from '../../annotations/access.js';
 import type { Settings } from '../../annotations/table.js';
 import { listOf } from '../../common/fields.js';
+import { hasWholeHost } from '../../features/host-ownership/permission.js';
 import { isRedirectTarget } from '../../features/rewrites/rewrite-target.js';
-import { hasWholeHost } from '../hosts/ownership.js';
 import type { RoutePattern } from '../paths/route-patterns.js';
 import type { IngressInstance, IngressRules } from '../types.js';
 

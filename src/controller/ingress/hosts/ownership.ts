@@ -4,29 +4,40 @@ import { readAnnotations } from '../../annotations/read.js';
 import type { Settings } from '../../annotations/table.js';
 import { listOf } from '../../common/fields.js';
 import { isHost, wildcardOf } from '../../common/hostnames.js';
-import { warn } from '../../common/instance.js';
+import { silenced, warn } from '../../common/instance.js';
 import { reportProblem } from '../../common/problems.js';
-import { expressionPrefix, hostProblem, type HostRequest } from '../../features/host-ownership/permission.js';
-import { enforcesOwnership } from '../../features/host-ownership/settings.js';
+import { claimableHosts } from '../../features/host-ownership/claims.js';
+import {
+  expressionPrefix,
+  hasWholeHost,
+  hostProblem,
+  type HostRequest,
+} from '../../features/host-ownership/permission.js';
+import { reportOwners } from '../../features/host-ownership/report.js';
+import { adoptsHosts, enforcesOwnership } from '../../features/host-ownership/settings.js';
 import { servedClass, usesNginx } from '../class.js';
 import { readAliases } from './aliases.js';
 import { defaultHosts } from '../paths/route-patterns.js';
 import { readRules } from '../rules.js';
 import type { IngressInstance, IngressRules, PathRule } from '../types.js';
 
-/** A canary, a solver and a wildcard certificate claim nothing. Undefined if the Ingress is not served. */
+/** The annotations that change which hosts an Ingress claims. */
+const HOST_ANNOTATION = /\/(canary|server-alias|from-to-www-redirect)$/;
+
+/** Undefined if the Ingress is not served. */
 export function ingressHosts(instance: IngressInstance): string[] | undefined {
   if (!servedClass(instance)) return undefined;
+  const { metadata, spec } = instance.item;
+  const rules = listOf(spec?.rules);
+  // Most Ingresses claim what they name, and need not be parsed twice. Quarantine replaces an invalid one.
+  const isPlain =
+    rules.length > 0 &&
+    rules.every((rule) => rule?.host && !listOf(rule.http?.paths).some((one) => mayBeChallenge(one?.path))) &&
+    !Object.keys(metadata.annotations ?? {}).some((key) => HOST_ANNOTATION.test(key));
+  if (isPlain) return [...validHosts(rules.map((rule) => rule?.host)), ...securedHosts(instance)];
   try {
     const settings = readAnnotations(instance, usesNginx(instance));
-    if (settings.canary) return [];
-    const rules = readRules(instance, settings);
-    const hosts = rules.hosts.map(({ host }) => host);
-    const named = hosts.filter((host) => host !== '*');
-    const aliases = readAliases(instance, settings, named).map(({ name }) => name);
-    const listed = listOf(instance.item.spec?.tls).flatMap((entry) => listOf(entry?.hosts));
-    const secured = listed.map((host) => String(host).toLowerCase()).filter((host) => isHost(host) && host[0] !== '*');
-    return [...hosts, ...defaultHosts(rules), ...aliases, ...secured];
+    return settings.canary ? [] : requestedHosts(instance, settings, readRules(instance, settings));
   } catch (error) {
     // The component `ingress` reports the same fault.
     if ((error as Fault).field === undefined) throw error;
@@ -34,15 +45,36 @@ export function ingressHosts(instance: IngressInstance): string[] | undefined {
   }
 }
 
+/** Any spelling of a challenge's path has one of these. */
+function mayBeChallenge(path: unknown): boolean {
+  return /acme-challenge|%/.test(String(path));
+}
+
+/** A canary, a solver and a wildcard certificate claim nothing. */
+function requestedHosts(instance: IngressInstance, settings: Settings, rules: IngressRules): string[] {
+  const hosts = rules.hosts.map(({ host }) => host);
+  const named = hosts.filter((host) => host !== '*');
+  const aliases = readAliases(silenced(instance), settings, named).map(({ name }) => name);
+  return [...hosts, ...defaultHosts(rules), ...aliases, ...securedHosts(instance)];
+}
+
+function securedHosts({ item }: IngressInstance): string[] {
+  const listed = listOf(item.spec?.tls).flatMap((entry) => listOf(entry?.hosts));
+  return validHosts(listed).filter((host) => host[0] !== '*');
+}
+
+function validHosts(given: unknown[]): string[] {
+  return given.map((host) => String(host).toLowerCase()).filter(isHost);
+}
+
+export function reportIngressOwners(instance: IngressInstance, settings: Settings, rules: IngressRules): void {
+  reportOwners(instance, settings.canary ? [] : claimableHosts(instance, requestedHosts(instance, settings, rules)));
+}
+
 export function mayServe(instance: IngressInstance, request: HostRequest): boolean {
   const problem = hostProblem(instance, request);
   if (problem) reportProblem(instance, problem);
   return !problem;
-}
-
-/** Whether the Ingress may set what applies to all paths of the host. */
-export function hasWholeHost(instance: IngressInstance, host: string): boolean {
-  return !hostProblem(instance, { host, field: '', uses: ['/'] });
 }
 
 export function permittedRules(instance: IngressInstance, settings: Settings, rules: IngressRules): IngressRules {
@@ -99,7 +131,7 @@ export function permittedTlsHosts(
   if (!enforcesOwnership(instance.extraContext)) return hosts;
   const permitted = hosts.flatMap((host) => {
     if (!host.startsWith('*')) return mayServe(instance, { host, field, uses: 'a certificate' }) ? [host] : [];
-    if (hasWholeHost(instance, host)) return [host];
+    if (adoptsHosts(instance.extraContext) || hasWholeHost(instance, host)) return [host];
     const message = `${field} applies only to the hosts of this Ingress, because its namespace does not own ${host}`;
     warn(instance, 'WildcardNotOwned', `${message}; list those hosts instead`);
     return ruleHosts.filter((own) => wildcardOf(own) === host && hasWholeHost(instance, own));

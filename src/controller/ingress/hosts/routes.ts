@@ -1,8 +1,8 @@
 import type { Settings } from '../../annotations/table.js';
 import type { Rank } from '../../common/cells.js';
 import { warn } from '../../common/instance.js';
+import { hasWholeHost } from '../../features/host-ownership/permission.js';
 import type { IngressInstance } from '../types.js';
-import { hasWholeHost } from './ownership.js';
 
 /** Claims hosts against the routes of the shared Gateway. A delegate of one path cannot keep the whole host from them. */
 export function keepFromRoutes(instance: IngressInstance, settings: Settings, names: string[], rank: Rank): void {

@@ -1,10 +1,8 @@
 // Resolves the claims of an Ingress to lines of paths.map. `lostTo` names the Ingress that has the line instead.
 import { type SafeText, text } from 'rendergate';
 import { type Rank, winnerOf } from '../../common/cells.js';
-import { isOtherNamespace, lossReason, ownerOf } from '../../common/claims.js';
-import { wildcardOf } from '../../common/hostnames.js';
-import { type Instance, type PlanReader, SAME_IN_NGINX, warn } from '../../common/instance.js';
-import { enforcesOwnership } from '../../features/host-ownership/settings.js';
+import { lossReason, ownerOf } from '../../common/claims.js';
+import { type Instance, type PlanReader, warn } from '../../common/instance.js';
 import { canaryFields, routeValue } from '../canary/backends.js';
 import { backendNameAt, routeKey } from '../claims.js';
 import { aliasLostTo, hostRedirects } from '../hosts/aliases.js';
@@ -43,7 +41,6 @@ export function ownEntries(instance: Reader, plan: IngressPlan | undefined): Pat
 export function pathEntries(instance: Reader, plan: IngressPlan): PathEntry[] {
   const entries = [];
   for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])]) {
-    if (host !== '*') warnAboutOtherNamespaces(instance, host);
     const isRegex = usesRegex(instance, plan.rank, host);
     const other = instance.extraContext.migrationReport && plan.nginx && !isRegex && regexOwner(instance, host);
     if (other) {
@@ -89,7 +86,6 @@ function aliasEntries(instance: Reader, plan: IngressPlan | undefined): PathEntr
     const lostTo = aliasLostTo(instance, alias);
     const annotation = alias.redirect ? 'from-to-www-redirect' : 'server-alias';
     if (lostTo) warn(instance, 'AliasIgnored', `${annotation} is ignored for ${alias.name}, which ${lostTo} serves`);
-    else warnAboutOtherNamespaces(instance, alias.name);
   }
   return hostRedirects(instance, plan).map(({ name, backend }) => ({ key: `=${name}`, value: backend }));
 }
@@ -102,18 +98,4 @@ function reportLoss(instance: PlanReader, { rank }: IngressPlan, title: string, 
     lostTo: ownerOf(winner),
   });
   return ownerOf(winner);
-}
-
-/** With host ownership, the owner has agreed to share the host. */
-function warnAboutOtherNamespaces(instance: Reader, host: string): void {
-  if (enforcesOwnership(instance.extraContext)) return;
-  const oldest = instance.shared.select('routing', 'host', host);
-  if (isOtherNamespace(instance, oldest)) {
-    warn(instance, 'HostShared', `${host} is also served by ${ownerOf(oldest)} in another namespace`, SAME_IN_NGINX);
-  }
-  const wildcard = wildcardOf(host);
-  const covering = wildcard === host ? undefined : instance.shared.select('routing', 'host', wildcard);
-  if (isOtherNamespace(instance, covering)) {
-    warn(instance, 'WildcardNarrowed', `${host} overrides ${wildcard} of ${ownerOf(covering)}`, SAME_IN_NGINX);
-  }
 }

@@ -31,6 +31,8 @@ export type Offer = {
   rank: Rank | null;
   /** As in ingress-nginx, the default certificate replaces one for other names, even if it has other names too. */
   yieldsToDefault?: true;
+  /** It is for a wildcard that its namespace was not given, so the hosts of other namespaces get it only as a last resort. */
+  isGuest?: true;
 };
 
 /** The certificate that fits best. Of equal ones, the shared Gateway's wins unless an Ingress gets the name's requests. */
@@ -38,7 +40,8 @@ export function chooseOffer(instance: Chooser, name: string): Offer | undefined 
   const ofIngresses = ingressOffer(instance, name);
   const ofGateway = gatewayOffer(instance, name);
   if (!ofGateway || !ofIngresses) return ofGateway ?? ofIngresses;
-  const isOfIngress = serverOf(instance, name) !== undefined && !isLeftToRoutes(instance, name);
+  const isServed = serverOf(instance, name) !== undefined && !isGuestOf(name, ofIngresses);
+  const isOfIngress = isServed && !isLeftToRoutes(instance, name);
   const [preferred, other] = isOfIngress ? [ofIngresses, ofGateway] : [ofGateway, ofIngresses];
   return preferred.fit === FIT.outOfDate && isNewcomer(other, preferred) ? preferred : bestOf([preferred, other]);
 }
@@ -65,20 +68,28 @@ function gatewayOffer(instance: Chooser, name: string): Offer | undefined {
  *    newer than the name's Ingress does not count against a certificate that is only out of date.
  * 3. The default certificate.
  *
+ * For a wildcard, a guest counts in the second place only, and yields to a valid default certificate.
  * So whoever takes over at an expiry had the older claim, and nobody gains by waiting for one.
  */
 function ingressOffer(instance: Chooser, name: string): Offer | undefined {
   const { shared } = instance;
   const server = serverOf(instance, name);
-  const own = offerOf(instance, server, name);
+  const ofServer = offerOf(instance, server, name);
+  const own = isGuestOf(name, ofServer) ? undefined : ofServer;
   if (own?.fit === FIT.good) return own;
   const first = shared.select('routing', 'certificate', name);
   const claimed = first ? offerOf(instance, first, name) : wildcardOffer(instance, name);
   const isNewer = first !== undefined && server !== undefined && first > server;
-  const best = isNewer && own?.fit === FIT.outOfDate ? own : bestOf([own, claimed]);
-  if (!best || best.fit === FIT.good) return best;
+  const best = isNewer && own?.fit === FIT.outOfDate ? own : bestOf([own, claimed, ofServer]);
+  if (!best || (best.fit === FIT.good && !isGuestOf(name, best))) return best;
   const fallback = defaultOffer(instance, name);
+  if (fallback?.fit === FIT.good && isGuestOf(name, best)) return { ...fallback, isGuest: true };
   return bestOf(best.yieldsToDefault && best.fit === FIT.otherNames ? [fallback, best] : [best, fallback]);
+}
+
+/** The hosts of the offer's own namespace get it in any case. */
+function isGuestOf(name: string, offer: Offer | undefined): boolean {
+  return offer?.isGuest === true && name.startsWith('*');
 }
 
 /** What a host gets if it has no entry of its own in the crt-list. */

@@ -4,6 +4,7 @@ import type { Rank } from '../../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { reportNewDefault } from '../../common/new-defaults.js';
 import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
 import { listenerCertificates } from '../../features/shared-gateway/cells.js';
 import { ingressPlanOf } from '../claims.js';
@@ -29,9 +30,19 @@ export function publishServedCertificates(instance: ServingInstance): void {
   const covered = hostsOf(plan).filter((host) => listed.has(wildcardOf(host)));
   const own = choicesFor(instance, [...listed, ...covered]);
   warnAboutOthers(instance, plan, own);
+  for (const choice of own.values()) reportYielded(instance, choice);
   const groups = publishChoices(instance, publisherOf(plan), [...own.values()]);
   groups.push(...publishForNeighbors(instance, plan, listed));
   if (groups.length > 0) instance.shared.publish('line-groups', plan.rank, groups);
+}
+
+function reportYielded(instance: Instance, { name, offer }: Choice): void {
+  if (!offer.isGuest || offer.rank !== null || !name.startsWith('*')) return;
+  reportNewDefault(instance, {
+    effect: `the hosts of other namespaces below ${name} get the default certificate in place of this one`,
+    step: 'if they need this one, make it extraContext.defaultCertificate',
+    closes: false,
+  });
 }
 
 function publisherOf({ rank, certificates }: IngressPlan): Publisher {
@@ -114,26 +125,10 @@ function warnAboutOthers(instance: Instance, plan: IngressPlan, choices: Map<str
   for (const { file, hosts, isDefault } of plan.certificates) {
     for (const name of isDefault ? [] : hosts) {
       const offer = choices.get(name)?.offer;
-      if (offer?.rank === plan.rank) {
-        if (offer.certificates[0]?.file === file) warnAboutOtherNamespaces(instance, name);
-      } else if (offer?.rank && !used.has(`${file} ${name}`)) {
+      if (offer?.rank && offer.rank !== plan.rank && !used.has(`${file} ${name}`)) {
         const message = `${name} already uses the certificate of ${ownerOf(offer.rank)}`;
         warn(instance, 'CertificateTaken', message, SAME_IN_NGINX);
       }
     }
-  }
-}
-
-function warnAboutOtherNamespaces(instance: Instance, host: string): void {
-  const oldest = instance.shared.select('routing', 'host', host);
-  if (isOtherNamespace(instance, oldest)) {
-    const message = `provides the certificate for ${host}, which ${ownerOf(oldest)} serves`;
-    warn(instance, 'CertificateOfOther', message, SAME_IN_NGINX);
-  }
-  const wildcard = wildcardOf(host);
-  const covering = wildcard === host ? undefined : instance.shared.select('routing', 'certificate', wildcard);
-  if (isOtherNamespace(instance, covering)) {
-    const message = `the certificate for ${host} overrides ${wildcard} of ${ownerOf(covering)}`;
-    warn(instance, 'CertificateNarrowed', message, SAME_IN_NGINX);
   }
 }

@@ -3,6 +3,7 @@ import type { Rank } from '../../common/cells.js';
 import { isName, listOf } from '../../common/fields.js';
 import { parseHost, wildcardOf } from '../../common/hostnames.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { hasWholeHost, isGuestOnWildcard } from '../../features/host-ownership/permission.js';
 import {
   aliasRank,
   type Candidate,
@@ -16,7 +17,7 @@ import {
 import { certificateFile, warnOutsideValidity } from '../../tls/certificates.js';
 import { isPlaceholder, leafOf } from '../../tls/secret.js';
 import { publishServerFile, type SecretFile } from '../../tls/secret-files.js';
-import { hasWholeHost, permittedTlsHosts } from '../hosts/ownership.js';
+import { permittedTlsHosts } from '../hosts/ownership.js';
 import type { IngressInstance, IngressPlan } from '../types.js';
 import { defaultCandidate, offerFrom } from './choice.js';
 
@@ -96,11 +97,12 @@ export function publishTls(
 }
 
 function claimHost(
-  { shared, renderSubject }: IngressInstance,
+  instance: IngressInstance,
   host: string,
   byHost: Map<string, TlsEntry[]>,
   { rank, nginx, isUnlisted }: { rank: Rank; nginx: boolean; isUnlisted: boolean },
 ): Candidate[] {
+  const { shared, renderSubject } = instance;
   const wildcard = wildcardOf(host);
   const chosen = chooseCertificates(host, byHost.get(host) ?? []);
   const fits = (candidate: Candidate) => covers(candidate, host);
@@ -108,6 +110,7 @@ function claimHost(
   const byAge = isUnlisted ? aliasRank(rank) : rank;
   const offer = offerFrom(chosen, host, rank);
   if (nginx && offer.fit === FIT.otherNames) offer.yieldsToDefault = true;
+  if (wildcard === host && isGuestOnWildcard(instance, host)) offer.isGuest = true;
   shared.publish('certificate', host, rank, { rank: byAge, title: null });
   shared.publish('certificate-offer', `${renderSubject.namespace} ${host}`, offer, {
     rank: `${offer.fit} ${byAge}`,

@@ -58,7 +58,7 @@ listenerset:
   kind: text
   templateFile: gateway/listener-sets/listener-set.eta
   consumes: [listener-index]
-  optionalConsumes: [host-claims, host-wildcards, foreign-policies, reference-grant]
+  optionalConsumes: [host-adoption, host-claims, host-wildcards, foreign-policies, reference-grant]
   effects: [publishValue, recordEvent]
 parent-rules:
   sources: [gateways, listenersets]
@@ -93,7 +93,7 @@ gateway-listeners:
   kind: crtList
   templateFile: gateway/listeners/merge.eta
   consumes: [routing]
-  optionalConsumes: [host-claims, host-wildcards]
+  optionalConsumes: [host-adoption, host-claims, host-wildcards]
   effects: [publishValue, declareTraffic]
 gateway-plan:
   sources: [gateways]

@@ -24,7 +24,7 @@ ingress:
   kind: text
   templateFile: ingress/ingress.eta
   consumes: [ingress-class-settings]
-  optionalConsumes: [host-claims, host-wildcards, node-addresses, foreign-policies, reference-grant]
+  optionalConsumes: [host-adoption, host-claims, host-wildcards, node-addresses, foreign-policies, reference-grant]
   effects: [publishValue, recordEvent, statusPatch, declareTraffic]
 hosts:
   sources: [ingresses]

@@ -5,7 +5,7 @@ httproute:
   kind: text
   templateFile: routes/route.eta
   consumes: [gateways, listener-index]
-  optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies, reference-grant]
+  optionalConsumes: [host-adoption, host-claims, host-wildcards, listener-sets, foreign-policies, reference-grant]
   effects: [publishValue, recordEvent, statusPatch, declareTraffic]
 httproute-backends:
   sources: [httproutes, grpcroutes]

@@ -21,7 +21,7 @@ stream-route:
   kind: text
   templateFile: streams/route.eta
   consumes: [gateways, listener-index]
-  optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies, reference-grant]
+  optionalConsumes: [host-adoption, host-claims, host-wildcards, listener-sets, foreign-policies, reference-grant]
   effects: [publishValue, recordEvent, declareTraffic]
 stream-map:
   sources: [tlsroutes, tcproutes]

@@ -77,7 +77,7 @@ export async function liveInputs(
 }
 
 /** Only an object that the old configuration watches can lose routes. */
-function withinNamespacesOf(old: RenderConfig, next: RenderConfig): RenderConfig {
+export function withinNamespacesOf(old: RenderConfig, next: RenderConfig): RenderConfig {
   const watchedResources = next.watchedResources.map((watch) => {
     const readable = old.watchedResources.find(({ alias }) => alias === watch.alias)?.namespaces;
     if (readable === undefined) return watch;
