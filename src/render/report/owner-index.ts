@@ -50,6 +50,7 @@ export class OwnerIndex {
     for (const declaration of before.size === 0 ? [] : changed) {
       for (const route of this.#dependents(declaration, old, next, visited)) objects.add(ownerKey(route));
       for (const route of this.#above(declaration, after, protectedHosts, visited)) objects.add(ownerKey(route));
+      for (const route of this.#forAnyHost(declaration, after, visited)) objects.add(ownerKey(route));
       yield;
     }
     return objects;
@@ -84,6 +85,16 @@ export class OwnerIndex {
     visited.add(place);
     const entryPoints = entryPointsWith(index, entryPoint);
     return [...patternsOf(host)].flatMap((pattern) => entryPoints.flatMap((one) => this.routesOn(one, pattern)));
+  }
+
+  /** On shared ports, a route for any host can depend on the hosts that are handed to its entry point for all its requests. */
+  #forAnyHost({ kind, record }: Declaration, index: TrafficIndex, visited: Set<string>): readonly Declaration[] {
+    if (kind !== 'handoff' && kind !== 'route' && kind !== 'listener') return [];
+    const [main, ...targets] = entryPointsWith(index, record.entryPoint);
+    const place = ['any host', main].join(SEPARATOR);
+    if (visited.has(place) || (kind !== 'handoff' && record.entryPoint === main)) return [];
+    visited.add(place);
+    return targets.flatMap((one) => this.routesOn(one, '*'));
   }
 
   #dependents({ kind, record }: Declaration, old: Router, next: Router, visited: Set<string>): readonly Declaration[] {

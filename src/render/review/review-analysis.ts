@@ -11,6 +11,7 @@ import { shadowWarnings } from '../traffic/shadowed-routes.js';
 import { diffOf } from '../traffic/traffic-index.js';
 import { INCOMPLETE_WARNING, trafficWarnings } from '../traffic/warnings.js';
 import { relationTo } from './backlog-overlay.js';
+import { reviewBypasses } from './bypass-review.js';
 import { reviewExposure } from './exposure-review.js';
 import { readsLedger } from './ledger-dependence.js';
 import type { Analysis, OpenReview } from './open-review.js';
@@ -39,6 +40,8 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   if (denials.length > 0) throw new RenderFailure(denials);
   const exposure = yield* reviewExposure(session, before, body.change);
   if (exposure.fault !== undefined) throw new RenderFailure([exposure.fault]);
+  const bypasses = yield* reviewBypasses(session, before, body.change);
+  if (bypasses.fault !== undefined) throw new RenderFailure([bypasses.fault]);
   if (!needsWarnings) return { warnings: [], readsLedger: review.includesLedger, relation };
 
   const shadowed = yield* shadowWarnings(config, diff);
@@ -47,7 +50,7 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   const { messages, losers } = trafficWarnings(config, traffic.found, (change) => becomesUnready(change, older, newer));
   const warnings = [
     ...exposure.warnings,
-    ...(traffic.isComplete && shadowed.isComplete ? [] : [INCOMPLETE_WARNING]),
+    ...(traffic.isComplete && shadowed.isComplete && bypasses.isComplete ? [] : [INCOMPLETE_WARNING]),
     ...messages,
     ...shadowed.found,
     ...(yield* warningsOf(session, body.change, losers)),

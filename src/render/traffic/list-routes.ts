@@ -1,7 +1,7 @@
 import type { Answer, DeclaredRoute } from '../protocol/traffic.js';
 import { answerOf, answersAll, type Kinds, objectOf } from './answer.js';
-import { sharingOf } from './handoffs.js';
-import type { Listener, Route, Router } from './router.js';
+import { type Handoff, sharingOf } from './handoffs.js';
+import type { Listener, Requests, Resolution, Route, Router } from './router.js';
 import { reversed, scan, type TrafficIndex } from './traffic-index.js';
 
 /** One for its host, and one for each alias. */
@@ -20,13 +20,28 @@ function passesTlsThrough(index: TrafficIndex, { owner, record }: Listener): boo
   return !scan(index, 'certificate', [record.entryPoint, reversed(record.host)]).some((one) => one.owner === owner);
 }
 
+/** Handoffs can bring a wildcard the hosts below it, even if the entry point that has the ports keeps the wildcard itself. */
+function resolutionFor(router: Router, route: Route, requests: Requests): Resolution {
+  const { entryPoint, host } = requests;
+  const main = sharingOf(router.index, entryPoint)?.record.entryPoint ?? entryPoint;
+  if (main === entryPoint || !host.startsWith('*')) return router.resolve(requests);
+  const own = router.resolveAt(requests);
+  if (host !== '*' || own.route !== route) return own;
+  const shared = router.resolve(requests);
+  if (shared.route === undefined || !router.takesAll(shared.route.record, requests)) return own;
+  const bringsRequests = ({ record: { host: name, path } }: Handoff): boolean => {
+    const all: Requests = path === undefined ? requests : { ...requests, path, pathType: 'exact', regex: undefined };
+    // The entry point with the ports can keep the first label below a wildcard.
+    const names = name.startsWith('*.') ? [name, `*.${name}`] : [name];
+    return names.some((one) => router.resolve({ ...all, host: one }).route === route);
+  };
+  return scan(router.index, 'handoff', [main]).some(bringsRequests) ? own : shared;
+}
+
 function describe(kinds: Kinds, router: Router, route: Route, host: string): DeclaredRoute {
   const { entryPoint, table } = route.record;
   const requests = { ...route.record, host };
-  // Handoffs can bring a wildcard the hosts below it, even if the entry point that has the ports keeps the wildcard itself.
-  const getsHandoffs = (sharingOf(router.index, entryPoint)?.record.entryPoint ?? entryPoint) !== entryPoint;
-  const resolution = getsHandoffs && host.startsWith('*') ? router.resolveAt(requests) : router.resolve(requests);
-  const { listener, route: winner, handoff } = resolution;
+  const { listener, route: winner, handoff } = resolutionFor(router, route, requests);
   // Without a route, there would be no answer.
   const own = answerOf(kinds, router, requests, { listener, route }) as Answer;
   const failure = (table === listener?.record.table ? listener?.record.failure : undefined) ?? own.failure;

@@ -94,7 +94,7 @@ export class Router {
     const covering = candidates.filter(({ record }) => this.#covers(record, requests)).sort(byPrecedence);
     // A regular expression may match the path that stands for a set of requests, and still leave most of the set to its own route.
     const isOwn = ({ record }: Route): boolean => samePath(record, requests);
-    const isCertain = (route: Route): boolean => isOwn(route) || this.#takesAll(route.record, requests);
+    const isCertain = (route: Route): boolean => isOwn(route) || this.takesAll(route.record, requests);
     const route = requests.pathType !== 'exact' && covering.some(isOwn) ? covering.find(isCertain) : covering[0];
     return { listener, route: route && this.#isReserved(host, route, listener) ? undefined : route };
   }
@@ -151,7 +151,7 @@ export class Router {
   }
 
   /** Whether a route that covers the sample path of the requests matches all their paths. In doubt, it does not. */
-  #takesAll({ regex: expression, path: literal }: RouteRecord, { path, pathType, regex: own }: Requests): boolean {
+  takesAll({ regex: expression, path: literal }: RouteRecord, { path, pathType, regex: own }: Requests): boolean {
     // A literal path has only one case.
     if (expression === undefined) return own === undefined || own.isWhole === true || literal === '/';
     const start = decodedFor(expression, own?.prefix ?? path);

@@ -1,9 +1,11 @@
 // A new access rule changes nothing for the requests that another object takes first, so no impact shows them.
+// These warnings are for what bypasses.ts does not deny: the other object has another Service, or another namespace.
 import type { Pausable } from '../../util/pausable.js';
 import { refKey } from '../protocol/keys.js';
 import type { Answer } from '../protocol/traffic.js';
 import { lostRules } from './access.js';
 import { answerOf, type Kinds, matchOf } from './answer.js';
+import { reachesFromAbove } from './bypasses.js';
 import { sharingOf } from './handoffs.js';
 import { routeTitle, titleOf } from './impact.js';
 import { byPrecedence, type Route, Router } from './router.js';
@@ -65,11 +67,7 @@ function* expressionWarnings(kinds: Kinds, router: Router, route: Route, own: An
   for (const other of router.onPath(record, record.table ?? '', record.host)) {
     const { regex } = other.record;
     if (regex === undefined || byPrecedence(other, route) >= 0) continue;
-    // An expression that starts below the path is a more specific route, and is meant to take its requests.
-    const start = record.regex?.prefix ?? record.path;
-    const isBroader =
-      start.length > regex.prefix.length + 1 && start.toLowerCase().startsWith(regex.prefix.toLowerCase());
-    if (!router.coversPath(other.record, record) && !(isBroader && router.reaches(regex, start))) continue;
+    if (!router.coversPath(other.record, record) && !reachesFromAbove(router, other.record, record)) continue;
     const answer = answerOf(kinds, router, record, { listener: undefined, route: other });
     const rules = missingRules(own, answer);
     if (answer === undefined || rules === '') continue;

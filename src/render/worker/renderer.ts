@@ -21,6 +21,7 @@ import { instancesOf, readsOf } from './render-report.js';
 import { renderedResources } from '../output/rendered-resources.js';
 import type { RenderedResource } from '../protocol/outputs.js';
 import type { RenderContext } from '../session/render-context.js';
+import { bypassEvents } from '../traffic/bypasses.js';
 import { lossEvents } from '../traffic/warnings.js';
 import { RenderSession } from '../session/render-session.js';
 import { completeState, emptyState, readsInput, type RenderState } from '../session/render-state.js';
@@ -258,8 +259,10 @@ export class Renderer {
       uidOf(snapshots.get(alias)?.find(namespace, name));
     const news = this.#timeline.news(this.#accepted?.state.effects, effects, uid);
     const losses = lossEvents(this.context.plan.config, this.accepted?.traffic ?? traffic, traffic, uid);
+    const isUpgradeCheck = 'upgradeFrom' in this.context.host.extraContext;
+    const bypasses = isUpgradeCheck ? bypassEvents(this.context.plan.config, traffic) : [];
     // Those Events would describe fields that the author never wrote.
-    const events = [...news.events, ...losses].filter((event) => !this.quarantine.isSubstituted(event));
+    const events = [...news.events, ...losses, ...bypasses].filter((event) => !this.quarantine.isSubstituted(event));
     const dueAt = Math.min(news.dueAt ?? Infinity, clock.until);
     return { ...news, events, ...(dueAt < Infinity && { dueAt }) };
   }
