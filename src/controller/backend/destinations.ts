@@ -7,8 +7,7 @@ import { bitsOf, isInNetwork } from '../common/ip-address.js';
 import type { EndpointSlice, Service } from '../common/kubernetes.js';
 import { isGranted } from '../common/reference-grants.js';
 import type { ExtraContext } from '../common/settings.js';
-
-type ServiceName = { namespace: string; name: string };
+import type { ServiceName } from './private-services.js';
 
 declare module '../common/cells.js' {
   interface Cells {

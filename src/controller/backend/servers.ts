@@ -3,8 +3,10 @@ import { isPort, listOf } from '../common/fields.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
 import type { Endpoint, EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
+import { reportNewDefault } from '../common/new-defaults.js';
 import { judgeDestination } from './destinations.js';
 import type { Server, Target, Upstream } from './model.js';
+import { privateServiceBehind } from './private-services.js';
 import { type PortChoice, portChoice, portInSlice } from './slice-ports.js';
 import { slicesOf } from './slices.js';
 
@@ -78,6 +80,16 @@ export function lookUpServers(
   if (/(^|\.)localhost$/i.test(host)) return unusable('ExternalNameLocal', "leads to HAProxy's own host");
   const { problem, isInCluster } = judgeDestination(instance, service, host);
   if (problem) return unusable('DestinationRefused', problem);
+  const closed = isIp(host) && !target.allowsAddress ? undefined : privateServiceBehind(instance, namespace, host);
+  if (closed) {
+    const cause = `leads to Service ${closed.namespace}/${closed.name}, which is served only behind access rules`;
+    reportNewDefault(instance, {
+      effect: `Service ${name} ${cause}, so it is no longer used`,
+      step: `add a ReferenceGrant in ${closed.namespace} for the Services of ${namespace}`,
+      closes: true,
+    });
+    return unusable('DestinationRefused', `${cause} and has no ReferenceGrant for the Services of ${namespace}`);
+  }
   // The API server rejects loopback and link-local addresses in endpoints, but accepts them as an externalName.
   if (isIp(host)) {
     if (target.allowsAddress) return { servers: [{ ...serverAt(address), isFixed: true }] };

@@ -12,6 +12,7 @@ import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
 import { publishServices } from '../features/zones/services.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { publishFeatures } from '../policy/from-features.js';
+import { keepsPrivate } from '../policy/privacy.js';
 import { publishCanary } from './canary/canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
@@ -90,6 +91,10 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   if (aliases.length > 0) plan.aliases = aliases;
   if (settings.blocked) plan.blocked = true;
   if (settings.blocked || accessSettings(settings).length > 0) plan.restricted = true;
+  if (keepsPrivate(instance, settings)) {
+    plan.isPrivate = true;
+    shared.publish('private-namespace', instance.renderSubject.namespace, instance.renderSubject.namespace);
+  }
   if (settings.nginx) plan.nginx = true;
   if (settings.affinity) plan.sessionCookie = cookieIdentity(instance, settings, '').name;
   publishPlainHosts(instance, plan);

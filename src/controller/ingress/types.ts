@@ -24,6 +24,8 @@ export type IngressPlan = {
   implicitFallback?: 'route' | 'unrouted';
   /** The host `*` has the rules without a host. */
   hosts: { host: string; routes: PathRule[] }[];
+  /** Its access rules keep the public from all its Services. */
+  isPrivate?: true;
   /** Set if the class opts in to ingress-nginx compatibility. */
   nginx?: true;
   rank: Rank;

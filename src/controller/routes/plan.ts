@@ -23,6 +23,7 @@ import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
 import { attach, withListeners } from './parents.js';
 import { readRouteRules } from './rules.js';
+import { publishServiceUses } from './service-uses.js';
 import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
 import { isExemptFromParents, sitesOf, sitesWithinCopies } from './sites.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
@@ -162,6 +163,7 @@ function warnIfOpen(instance: RouteInstance, parents: RouteParent[], attachments
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {
   publishSites(instance, parents, plan, findings);
   publishForwarding(instance, plan);
+  publishServiceUses(instance, parents, plan);
   publishServices(instance, () => plan.backends.flatMap(({ service }) => service ?? []));
   if (plan.users) claimUserlist(instance, plan.users, plan.rank);
   const { rank, sites, rules, backends } = plan;

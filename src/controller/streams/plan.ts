@@ -1,13 +1,16 @@
 import { unique } from 'rendergate';
+import { publishRouteService } from '../backend/private-services.js';
 import type { Instance } from '../common/instance.js';
+import { includesInternet } from '../common/ip-address.js';
 import type { Metered } from '../common/metering.js';
 import { attempt, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { publishServices } from '../features/zones/services.js';
 import { withListeners } from '../routes/parents.js';
+import { publishRefusedServices } from '../routes/service-uses.js';
 import { declareRouteFaults } from '../routes/traffic.js';
 import type { Attachment, RouteFindings, RouteInstance, RouteParent, ServedParent } from '../routes/types.js';
-import { checkStreamAccess } from './access.js';
+import { checkStreamAccess, type StreamAccess, streamPolicyOf } from './access.js';
 import { fittingPlan } from './limits.js';
 import { attachStreamRoute, readHostnames, reportOmitted } from './listeners.js';
 import { hostKey } from './map.js';
@@ -24,7 +27,8 @@ export function streamPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'
  * unless it restricts access: another route could then take its connections.
  */
 export function publishStreamRoute(instance: RouteInstance & Metered, servedParents: ServedParent[]): void {
-  const { restricts, restriction, isBlocked } = checkStreamAccess(instance);
+  const access = checkStreamAccess(instance);
+  const { restricts, restriction, isBlocked } = access;
   const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], ignored: [], unresolved: [], isBlocked };
   const hostnames = readHostnames(instance, findings.rejection);
   const refs = attempt(findings.rejection, () => readRule(instance, findings)) ?? [];
@@ -46,7 +50,7 @@ export function publishStreamRoute(instance: RouteInstance & Metered, servedPare
     if (plan) {
       reportOmitted(instance, parents, { ...attached, attachments }, plan.listeners);
       outcome.isHeld = problem !== undefined && plan.listeners.length > 0;
-      if (plan.listeners.length > 0) publishPlan(instance, parents, plan);
+      if (plan.listeners.length > 0) publishPlan(instance, parents, plan, access);
     }
     if (!problem || outcome.isHeld) {
       const accepted = attachments.flatMap(({ listeners, refusal }) => (refusal ? [] : listeners.map(({ id }) => id)));
@@ -59,7 +63,7 @@ export function publishStreamRoute(instance: RouteInstance & Metered, servedPare
   publish(fittingPlan(instance, { rank: routeRank(instance), listeners: attached.listeners, splits }, publish));
 }
 
-function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: StreamPlan): void {
+function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: StreamPlan, access: StreamAccess): void {
   const { rank, listeners } = plan;
   declareStreamRoute(instance, parents, plan);
   for (const { id, hostnames } of listeners) {
@@ -70,6 +74,19 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Stre
   }
   publishServices(instance, () => plan.splits.flatMap(({ backends }) => backends.map(({ service }) => service)));
   instance.shared.publish('stream-plan', routeId(instance), plan);
+  publishServiceUses(instance, plan, access);
+}
+
+function publishServiceUses(
+  instance: RouteInstance,
+  { splits }: StreamPlan,
+  { isBlocked, restricts }: StreamAccess,
+): void {
+  if (isBlocked) return publishRefusedServices(instance);
+  const allow = restricts ? streamPolicyOf(instance).sourceRanges?.allow : undefined;
+  const isPrivate = allow !== undefined && !includesInternet(allow);
+  for (const { backends, restrictedBy } of splits)
+    for (const { service } of backends) publishRouteService(instance, service, isPrivate || restrictedBy !== undefined);
 }
 
 /** Also warns about the problems. The Event of `restriction` is recorded already. */

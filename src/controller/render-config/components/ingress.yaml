@@ -78,7 +78,7 @@ canary:
     - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
   templateFile: ingress/canary/map.eta
   consumes: [routing]
-  optionalConsumes: [cluster-addresses, reference-grant]
+  optionalConsumes: [routes, cluster-addresses, reference-grant]
   effects: [recordEvent, declareTraffic]
 canary-patterns:
   sources: [ingresses]
@@ -95,7 +95,7 @@ backends:
   kind: haproxy
   templateFile: proxy/backends.eta
   consumes: [routing]
-  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones]
+  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones]
   effects: [backendPlan, recordEvent, declareTraffic]
 passthrough:
   sources: [ingresses]
@@ -125,7 +125,7 @@ passthrough-backends:
     - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
   templateFile: proxy/passthrough-backends.eta
   consumes: [routing, passthrough]
-  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones]
+  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones]
   effects: [recordEvent, declareTraffic]
 host-certificates:
   sources: [ingresses]

@@ -46,5 +46,6 @@ tcp-backends:
   group: tcp-backends
   kind: haproxy
   templateFile: tcp/backends.eta
-  optionalConsumes: [cluster-addresses, reference-grant]
+  consumes: [routing]
+  optionalConsumes: [routes, cluster-addresses, reference-grant]
   effects: [recordEvent, declareTraffic]
