@@ -28,6 +28,7 @@ jwt.lua: { kind: text, onlyIfReferenced: true, templateFile: features/jwt/jwt.lu
 http3-linger.lua: { kind: text, onlyIfReferenced: true, templateFile: features/http3/http3-linger.lua }
 mirror.lua: { kind: text, onlyIfReferenced: true, templateFile: features/mirror/mirror.lua }
 basic-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/basic-auth/basic-auth.lua }
+body-limit.lua: { kind: text, onlyIfReferenced: true, templateFile: features/body-limit/body-limit.lua }
 client-hello.lua: { kind: text, onlyIfReferenced: true, templateFile: features/passthrough/client-hello.lua }
 shared-limits.lua: { kind: text, onlyIfReferenced: true, templateFile: features/client-limits/shared-limits.lua }
 shared-limits.pem:

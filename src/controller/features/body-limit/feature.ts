@@ -1,7 +1,13 @@
 // The limit on the size of a request body.
+import type { SafeText } from 'rendergate';
+import type { Instance } from '../../common/instance.js';
+import { requireScript } from '../../common/lua.js';
+import { type NewDefault, reportNewDefault } from '../../common/new-defaults.js';
+import type { ExtraContext } from '../../common/settings.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { BOOLEAN, parseBoolean, SIZE } from '../../values/basic.js';
 import { parseNginxSize, parseSizeLimit } from '../../values/limits.js';
+import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
 import type { Feature } from '../feature.js';
 
 const ANNOTATIONS = {
@@ -11,14 +17,13 @@ const ANNOTATIONS = {
     parse: parseSizeLimit,
     expected: SIZE,
     description:
-      '[Limits the request body](backends.md#request-bodies). A larger body gets a 413. Unless the limit is small, ' +
-      'a body without a `Content-Length` can exceed it; `body-length-required` prevents that.',
+      '[Limits the request body](backends.md#request-bodies). A larger body gets a 413, with or without a `Content-Length`.',
     example: '10m',
     nginx: {
       names: ['proxy-body-size'],
       parse: parseNginxSize,
       difference:
-        'There is no default limit. A body without a `Content-Length` is not buffered, so it can exceed a limit above 32 kB.',
+        'There is no default limit. A body without a `Content-Length` is not buffered, so the application can get its start before the 413.',
       isNoticeable: false,
     },
   },
@@ -29,7 +34,7 @@ const ANNOTATIONS = {
     parse: parseBoolean,
     expected: BOOLEAN,
     description:
-      'Answers a body without a `Content-Length` with a 411, so that `body-size-max` holds for every upload. ' +
+      'Answers a body without a `Content-Length` with a 411, for an application that needs the length. ' +
       'This refuses gRPC calls, and a `git push` of more than 1 MB.',
     example: 'true',
   },
@@ -37,11 +42,13 @@ const ANNOTATIONS = {
 
 type Settings = SettingsOf<typeof ANNOTATIONS>;
 
+export const BODY_LIMIT_SCRIPT = 'body-limit.lua';
+
 export interface BodyLimit {
   /** In bytes. */
   max: number;
-  /** Refuses a body without a length. Otherwise, only its first buffer is measured. */
-  requiresLength: boolean;
+  /** The section whose filter counts a body without a length. Without one, such a body is refused. */
+  counter: 'frontend' | 'backend' | undefined;
 }
 
 declare module '../../backend/model.js' {
@@ -49,16 +56,62 @@ declare module '../../backend/model.js' {
     bodyLimit?: BodyLimit | undefined;
   }
   interface FeatureSnippets {
-    'backend-body-limit': BodyLimit;
+    /** `otherLines` are the operator's and the tenant's, unless another feature declares the filters that they need. */
+    'backend-body-limit': BodyLimit & { otherLines: string | undefined };
+    'frontend-body-limit': { filters: SafeText };
   }
 }
 
 export const BODY_LIMIT = {
   annotations: ANNOTATIONS,
-  objectPolicy: ({ bodySizeMax, bodyLengthRequired = false }: Settings) =>
-    bodySizeMax && { bodyLimit: { max: bodySizeMax.max, requiresLength: bodyLengthRequired } },
+  publish(settings: Settings, instance) {
+    if (!settings.bodySizeMax || settings.bodyLengthRequired) return undefined;
+    const { lua } = instance.extraContext;
+    if (lua) requireScript(instance.shared, BODY_LIMIT_SCRIPT);
+    reportNewDefault(instance, lua ? countedBodies(settings.bodySizeMax.max) : REFUSED_BODIES);
+    return undefined;
+  },
+  objectPolicy: (settings: Settings, instance) =>
+    settings.bodySizeMax && { bodyLimit: { max: settings.bodySizeMax.max, counter: counterOf(settings, instance) } },
   origin: 'body-size-max',
   reason: 'body-limit',
-  rules: ({ bodyLimit }) => bodyLimit && [{ snippet: 'backend-body-limit', args: bodyLimit }],
+  rules({ bodyLimit, mirroring, rawLines }, { extra }) {
+    if (!bodyLimit) return undefined;
+    const otherLines = mirroring ? undefined : `${String(rawLines ?? '')}\n${String(extra)}`;
+    return [{ snippet: 'backend-body-limit', args: { ...bodyLimit, otherLines } }];
+  },
+  // HAProxy allows no `filter` in `defaults`.
+  needsOwnSection: ({ bodyLimit }) => bodyLimit?.counter === 'backend',
   isAccessNeutral: true,
 } satisfies Feature;
+
+/**
+ * A filter costs every request of its section, so it belongs in the backend. But if every Ingress has a limit by default,
+ * that would spare few requests, and make each new Ingress reload HAProxy.
+ */
+function counterOf({ bodyLengthRequired }: Settings, { extraContext, renderSubject }: Instance): BodyLimit['counter'] {
+  if (bodyLengthRequired || !extraContext.lua) return undefined;
+  return renderSubject.alias === 'ingresses' && hasDefaultLimit(extraContext) ? 'frontend' : 'backend';
+}
+
+export function hasDefaultLimit({ defaultAnnotations: defaults }: ExtraContext): boolean {
+  // For ingress-nginx, 0 is no limit.
+  return (
+    defaults?.[`${PREFIX}body-size-max`] !== undefined ||
+    /[1-9]/.test(defaults?.[`${NGINX_PREFIX}proxy-body-size`] ?? '')
+  );
+}
+
+function countedBodies(max: number): NewDefault {
+  return {
+    effect: `a body without a Content-Length, such as a git push or a gRPC stream, now gets a 413 above ${max} bytes`,
+    step: 'raise the limit if clients send more',
+    closes: true,
+  };
+}
+
+const REFUSED_BODIES: NewDefault = {
+  effect: 'a body without a Content-Length now gets a 411, because its bytes cannot be counted without Lua',
+  step: 'remove the limit, or ask the operator to set extraContext.lua to true',
+  closes: true,
+};
