@@ -740,6 +740,7 @@ spec:
       consumes:
         - routing
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
       effects:
@@ -763,6 +764,7 @@ spec:
       consumes:
         - routing
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
         - proxy-zones
@@ -806,6 +808,7 @@ spec:
         - routing
         - passthrough
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
         - proxy-zones
@@ -1398,7 +1401,10 @@ spec:
         - tcpServices
       group: tcp-backends
       kind: haproxy
+      consumes:
+        - routing
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
       effects:
@@ -1543,6 +1549,9 @@ spec:
       kind: text
       onlyIfReferenced: true
     basic-auth.lua:
+      kind: text
+      onlyIfReferenced: true
+    body-limit.lua:
       kind: text
       onlyIfReferenced: true
     client-hello.lua:
