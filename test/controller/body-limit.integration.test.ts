@@ -1,8 +1,11 @@
 // body-size-max for bodies without a Content-Length, with a real HAProxy.
+import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
 import { connect } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { listen } from '../support/listen.js';
@@ -23,6 +26,7 @@ function application(incoming, response): void {
   const seen = { bytes: 0, isComplete: false, isClosed: false };
   received.set(incoming.url, seen);
   if (incoming.url.startsWith('/early')) response.write('early');
+  if (incoming.url.startsWith('/echo')) incoming.on('data', (chunk) => response.write(chunk));
   incoming.on('data', (chunk) => (seen.bytes += chunk.length));
   incoming.on('error', () => undefined).on('close', () => (seen.isClosed = true));
   incoming.on('end', () => {
@@ -31,9 +35,10 @@ function application(incoming, response): void {
   });
 }
 
-const web = createServer(application).on('upgrade', (_, socket) => {
+const web = createServer(application).on('upgrade', ({ headers }, socket) => {
+  const accept = hash('sha1', `${headers['sec-websocket-key']}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`, 'base64');
   socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: websocket\r\n');
-  socket.write('Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n');
+  socket.write(`Sec-WebSocket-Accept: ${accept}\r\n\r\n`);
   socket.on('error', () => undefined).pipe(socket);
 });
 const login = createServer();
@@ -102,6 +107,38 @@ async function outcomeOf(path: string, status: unknown) {
   return { status, isComplete, isWithin: bytes <= LIMIT };
 }
 
+async function webSocket(port: number, host: string): Promise<Duplex> {
+  const socket = connect(port, '127.0.0.1');
+  socket.write(`GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: upgrade\r\nUpgrade: websocket\r\n`);
+  socket.write('Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n');
+  expect(String(await once(socket, 'data'))).toContain(' 101 ');
+  return socket;
+}
+
+async function http2WebSocket(port: number, host: string): Promise<Duplex> {
+  const client = connectHttp2(`http://127.0.0.1:${port}`);
+  await once(client, 'remoteSettings');
+  const stream = client.request({
+    ':method': 'CONNECT',
+    ':protocol': 'websocket',
+    ':scheme': 'http',
+    ':path': '/',
+    ':authority': host,
+  });
+  expect((await once(stream, 'response'))[0][':status']).toBe(200);
+  return stream.on('close', () => client.destroy());
+}
+
+/** Closes the tunnel. */
+async function echoes(tunnel: Duplex, bytes: number): Promise<boolean> {
+  let echoed = 0;
+  tunnel.on('error', () => undefined).on('data', (chunk) => (echoed += chunk.length));
+  tunnel.write(Buffer.alloc(bytes));
+  await until(() => echoed === bytes || tunnel.destroyed);
+  tunnel.destroy();
+  return echoed === bytes;
+}
+
 const PASSED = { status: 200, isComplete: true, isWithin: true };
 const REFUSED = { status: 413, isComplete: false, isWithin: true };
 
@@ -134,11 +171,18 @@ describe.each([
       hosted('fallback', { ...own, 'default-backend': 'web' }, 'missing'),
       hosted('strict', { ...LIMITED, 'body-length-required': 'true' }),
       hosted('login', { 'body-size-max': '10', 'auth-url': `http://127.0.0.1:${loginPort}/` }),
+      hosted('idle', { ...own, 'timeout-server': '1s' }),
       route('route'),
       route('mirrored-route', { filters: [mirror] }),
     ];
     // HAProxy wants the filter of compression declared beside any other.
-    await site.start(await site.render(objects, { ...settings, destinations: { exemptNetworks: ['127.0.0.1'] }, defaults: { 'compression algo': 'gzip' } }));
+    await site.start(
+      await site.render(objects, {
+        ...settings,
+        destinations: { exemptNetworks: ['127.0.0.1'] },
+        defaults: { 'compression algo': 'gzip' },
+      }),
+    );
   });
 
   it.each(['own', 'nginx', 'split', 'fallback', 'route', 'mirrored-route'])(
@@ -163,12 +207,22 @@ describe.each([
   it('holds for a gRPC stream', async () => {
     const grpc = { 'content-type': 'application/grpc' };
     expect(await overHttp2(site.ports.http, 'grpc.test', LIMIT, grpc)).toEqual(PASSED);
-    expect(await overHttp2(site.ports.http, 'grpc.test', 5 * LIMIT, grpc)).toEqual(REFUSED);
+    // Before HAProxy 2.8, any upload that is cut can seem complete to an HTTP/2 backend (docs/reference/protocols.md).
+    const seemsComplete = /version 2\.[67]\./.test(execFileSync('haproxy', ['-v'], { encoding: 'utf8' }));
+    const expected = { ...REFUSED, isComplete: seemsComplete ? expect.any(Boolean) : false };
+    expect(await overHttp2(site.ports.http, 'grpc.test', 5 * LIMIT, grpc)).toEqual(expected);
   });
 
   it('refuses a body that arrives while the login is checked', async () => {
     const headers = { host: 'login.test', 'transfer-encoding': 'chunked', 'content-type': 'application/grpc' };
-    const outgoing = request({ host: '127.0.0.1', port: site.ports.http, method: 'POST', path: '/late', headers, agent: false });
+    const outgoing = request({
+      host: '127.0.0.1',
+      port: site.ports.http,
+      method: 'POST',
+      path: '/late',
+      headers,
+      agent: false,
+    });
     const checked = once(login, 'request');
     outgoing.on('error', () => undefined).flushHeaders();
     const [, verdict] = await checked;
@@ -177,9 +231,31 @@ describe.each([
     expect(received.has('/late')).toBe(false);
   });
 
+  it.each(['grpc', 'own'])('holds back no message of a stream in either direction for %s', async (name) => {
+    const client = connectHttp2(`http://127.0.0.1:${site.ports.http}`);
+    const stream = client.request({ ':method': 'POST', ':authority': `${name}.test`, ':path': `/echo${count++}` });
+    for (let round = 0; round < 20; round++) {
+      stream.write(String(round));
+      expect(String(await once(stream, 'data', { signal: AbortSignal.timeout(5000) }))).toBe(String(round));
+    }
+    await once(stream.end().resume(), 'end');
+    client.destroy();
+  });
+
+  it.each([1, 2])('leaves an idle WebSocket of HTTP/%i its own timeout', async (version) => {
+    const tunnel =
+      version === 1
+        ? await webSocket(site.ports.http, 'idle.test')
+        : await http2WebSocket(site.ports.http, 'idle.test');
+    await sleep(1500);
+    expect(await echoes(tunnel, 5 * LIMIT)).toBe(true);
+  });
+
   it('survives many refusals at once', async () => {
     const uploads = ['own', 'mirrored-route'].flatMap((name) =>
-      Array.from({ length: 20 }, (__, at) => (at % 2 ? chunked : overHttp2)(portOf(name), `${name}.test`, LIMIT + 1 + at * 500)),
+      Array.from({ length: 20 }, (__, at) =>
+        (at % 2 ? chunked : overHttp2)(portOf(name), `${name}.test`, LIMIT + 1 + at * 500),
+      ),
     );
     expect(await Promise.all(uploads)).toEqual(uploads.map(() => REFUSED));
   });
@@ -194,14 +270,7 @@ describe.each([
   });
 
   it.each(['own', 'strict'])('does not count a WebSocket of %s', async (name) => {
-    const socket = connect(site.ports.http, '127.0.0.1');
-    socket.write(`GET / HTTP/1.1\r\nHost: ${name}.test\r\nConnection: upgrade\r\nUpgrade: websocket\r\n`);
-    socket.write('Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n');
-    expect(String(await once(socket, 'data'))).toContain(' 101 ');
-    let echoed = 0;
-    socket.on('data', (chunk) => (echoed += chunk.length)).write(Buffer.alloc(5 * LIMIT));
-    await until(() => echoed === 5 * LIMIT);
-    socket.destroy();
+    expect(await echoes(await webSocket(site.ports.http, `${name}.test`), 5 * LIMIT)).toBe(true);
   });
 
   it('refuses a late body without a length, whatever its method, if the length is required', async () => {

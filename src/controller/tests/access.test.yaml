@@ -129,7 +129,7 @@ tests:
       warnings: []
       outputs:
         haproxy.cfg:
-          contains: deny_status 413 if { req.body_size gt 1048576 }
+          contains: ["deny_status 413 if { req.body_size gt 1048576 }", filter lua.body-limit]
 
   - name: limit-connections limits requests in progress
     change:

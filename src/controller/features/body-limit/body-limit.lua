@@ -15,16 +15,28 @@ function BodyLimit.new()
 end
 
 function BodyLimit:http_headers(txn, message)
-  if message:is_resp() then
-    self.is_answered = true
-    return
+  if message:is_resp() then return self:on_response(txn, message) end
+  local limit = txn:get_var('txn.body_limit')
+  -- Most requests without a length have no body.
+  if not limit or (message:eom() and (txn.f:req_body_len() or 0) <= limit) then return end
+  self.left = limit
+  filter.register_data_filter(self, message.channel)
+end
+
+function BodyLimit:on_response(txn, message)
+  if not self.left then return end
+  self.is_answered = true
+  if txn.f:status() == 101 then
+    -- A tunnel has no limit. With a data filter, it would not get its own timeout either.
+    filter.unregister_data_filter(self, txn.req)
+  else
+    -- While only the request has a data filter, HAProxy 3.4 holds back the parts of the response, as of a gRPC stream.
+    filter.register_data_filter(self, message.channel)
   end
-  -- The bytes of a tunnel are no payload, so those of a WebSocket are not counted.
-  self.left = txn:get_var('txn.body_limit')
-  if self.left then filter.register_data_filter(self, message.channel) end
 end
 
 function BodyLimit:http_payload(_, message)
+  if message:is_resp() or not self.left then return end
   local length = message:input()
   -- That length includes the trailers. The exact one needs a copy.
   if length > self.left then length = #(message:body() or '') end
@@ -35,7 +47,11 @@ function BodyLimit:http_payload(_, message)
 end
 
 function BodyLimit:http_end(txn, message)
-  if message:is_resp() or not self.left or self.left >= 0 then return end
+  if message:is_resp() or not self.left then return end
+  if self.left >= 0 then
+    self.left = nil
+    return
+  end
   txn:set_var('txn.rendergate_reason', 'body-limit')
   -- A response that has begun can only be cut off.
   txn:done(not self.is_answered and TOO_LARGE or nil)
