@@ -1,8 +1,12 @@
 // A write is denied if an access rule that an object asks for is then bypassed on the way to the same Service.
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { documents, rendergate } from '../cli/run-cli.js';
 import { listen } from '../support/listen.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
+import { makeScratch } from '../support/scratch.js';
 import { type GatewayCluster, openCluster, whileStored } from './cluster.js';
 import {
   backendRef,
@@ -252,4 +256,47 @@ it('tells the upgrade check of both objects of a stored bypass', async () => {
   const { events } = await openCluster(objects, { ...SETTINGS, upgradeFrom: '0.7.0' });
   const named = events.filter(({ reason }) => reason === 'ChangedByUpgrade').map(({ name }) => name);
   expect(named.sort()).toEqual(['broad', 'reports']);
+});
+
+describe('the commands', () => {
+  const scratch = makeScratch();
+  const tree = (name: string, objects: object[]): string => {
+    writeFileSync(join(scratch.folder(name), 'objects.yaml'), documents([...base, ...objects]));
+    return join(scratch.path, name);
+  };
+  const config = join(scratch.path, 'config.yaml');
+  const spec = { extends: 'shipped', extraContext: { sharedGateway: SETTINGS.sharedGateway } };
+  writeFileSync(config, JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
+
+  it('review and diff give the answer of the webhook', async () => {
+    const [denial] = /requests for .*/.exec(await denialOf([reports], broad)) ?? [];
+    const before = tree('before', [reports]);
+    const review = await rendergate(['review', '--resources', before, '-f', '-'], { input: documents([broad]) });
+    const diff = await rendergate(['diff', before, tree('after', [reports, broad])]);
+    for (const { code, stdout } of [review, diff]) {
+      expect(stdout.replace(/\s+/g, ' ')).toContain(denial);
+      expect(code).toBe(1);
+    }
+  });
+
+  it('routes lists a route for any host as serving only while it gets requests', async () => {
+    const stored = [path('web', '/', {}, 'app', ''), route('reports', prefix('/v1/reports'), OFFICE, '')];
+    const stateWith = async (name: string, ...more: object[]): Promise<string> => {
+      const resources = tree(name, [...stored, ...more]);
+      const { stdout } = await rendergate([
+        'routes',
+        '-A',
+        '--resources',
+        resources,
+        '--config',
+        config,
+        '--output',
+        'json',
+      ]);
+      return JSON.parse(stdout).routes.find(({ object }) => object.name === 'reports').state;
+    };
+    expect(await stateWith('alone')).toBe('shadowed');
+    expect(await stateWith('covered', route('all', prefix('/')))).toBe('shadowed');
+    expect(await stateWith('reached', route('some', prefix('/shop')))).toBe('serving');
+  });
 });

@@ -54,6 +54,9 @@ function backendTls(name: string, caName: string): object {
 const passthrough = (name: string, ranges: string): object =>
   site(`shop/${name}`, { 'ssl-passthrough': 'true', 'allow-source-range': ranges });
 const verifying = (secretName: string): object => site('shop/web', { 'auth-tls-secret': secretName }, TLS);
+const LOCKED = { 'allow-source-range': OFFICE };
+const expression = (annotations = {}): object =>
+  site('shop/web', { 'use-regex': 'true', ...annotations }, {}, '/app(/|$)(.*)');
 const edge = gateway('shop', 'edge');
 const delegation = { 'delegate-hosts': `${HOST}/blog=blog` };
 
@@ -66,6 +69,13 @@ export const FAMILIES = {
       damaged: [secret('shop/ca', DAMAGED_CA)],
     },
     twoSteps: /^damaged > own$/,
+  },
+  'overlapping paths': {
+    states: {
+      open: [expression(), site('shop/admin', {}, {}, '/app/admin')],
+      locked: [expression(LOCKED), site('shop/admin', LOCKED, {}, '/app/admin')],
+    },
+    twoSteps: /^(open > locked|locked > open)$/,
   },
   'basic authentication': {
     states: {

@@ -57,7 +57,8 @@ describe('a link', () => {
     await whileStored(cluster, objects, async () => {
       config = (await cluster.files()).get('haproxy.cfg') ?? '';
     });
-    const backendIn = (text = ''): string => text.split(/^(?=\w)/m).find((one) => one.startsWith('backend wiki_web_link_80')) ?? '';
+    const backendIn = (text = ''): string =>
+      text.split(/^(?=\w)/m).find((one) => one.startsWith('backend wiki_web_link_80')) ?? '';
     expect(backendIn((await renderCluster([...base, linking, ...objects])).get('haproxy.cfg'))).toBe(backendIn(config));
     return /^ +server /m.test(backendIn(config));
   }
@@ -164,7 +165,14 @@ it('answers 503 until the grant is there', async () => {
   const dns = await startDnsServer();
   dns.address = '127.0.0.1';
   const settings = { nameservers: [`127.0.0.1:${dns.port}`], destinations: { exemptNetworks: ['127.0.0.1'] } };
-  const objects = [ingressClass, compatibleClass, ...service('ledger', 'books', port), locked, link(NAME, 'wiki', 'link', port), linking];
+  const objects = [
+    ingressClass,
+    compatibleClass,
+    ...service('ledger', 'books', port),
+    locked,
+    link(NAME, 'wiki', 'link', port),
+    linking,
+  ];
   const site = await LiveSite.create();
   const answer = () => send({ host: 'web.wiki.test' }, site.ports.http);
   await site.start(await site.render([...objects, grant('ledger', 'wiki')], settings));

@@ -274,8 +274,15 @@ it('says so if it could not compare all routes', async () => {
   expect(await review('cheap.test')).toBe('');
 });
 
-describe('a restricted path below an open expression', () => {
-  const open = (host, path) => ingress('shop', `open-${host}`, paths(`${host}.test`, path), { 'use-regex': 'true' });
+describe('a restricted path below an open expression of another Service', () => {
+  // With the Service of the restricted path, the write is denied (bypassed-rules.integration.test.ts).
+  const open = (host, path) =>
+    ingress(
+      'shop',
+      `open-${host}`,
+      { rules: [rule(`${host}.test`, ['Prefix', path, 'next'])] },
+      { 'use-regex': 'true' },
+    );
   const restricted = (host) => ingress('shop', `office-${host}`, paths(`${host}.test`, '/app/admin'), OFFICE);
 
   it.each([

@@ -13,7 +13,7 @@ import { ALL_ROWS, ANNOTATION_ROWS } from '../../scripts/generate/annotations-pa
 import { annotated, NGINX } from '../controller/foreign-objects.js';
 import { policy, target } from '../controller/foreign-policy-objects.js';
 import { issue } from '../controller/tls-objects.js';
-import { ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
+import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { makeScratch } from '../support/scratch.js';
 import { documents, rendergate } from '../cli/run-cli.js';
 
@@ -62,6 +62,34 @@ it('reports on each Ingress of another class, and counts the causes', async () =
     summary: { works: 2, differs: 1, blocked: 2 },
     controllers: [expect.objectContaining({ name: null, settings: [] })],
   });
+});
+
+it('blocks the Ingresses of a bypassed access rule, and names a link that needs a grant', async () => {
+  const at = (path: string, to = 'web'): object => ({
+    rules: [rule('app.example.com', ['ImplementationSpecific', path, to])],
+  });
+  const office = { 'whitelist-source-range': '192.0.2.0/24' };
+  const [link] = service('shop', 'link');
+  const books = ingress(
+    'ledger',
+    'books',
+    { rules: [rule('books.example.com', ['Prefix', '/', 'books'])] },
+    { 'allow-source-range': '192.0.2.0/24' },
+  );
+  const { ingresses } = await migrate([
+    nginx('admin', office, at('/app/admin')),
+    nginx('broad', { 'use-regex': 'true' }, at('/app(/|$)(.*)')),
+    nginx('linked', {}, at('/books', 'link')),
+    { ...link, spec: { type: 'ExternalName', externalName: 'books.ledger.svc', ports: [{ port: 80 }] } },
+    ...[books, ...service('ledger', 'books')],
+  ]);
+  expect(ingresses.map(({ status }) => status)).toEqual(['blocked', 'blocked', 'differs']);
+  const said = ingresses.map(({ findings }) => findings.map(({ message }) => message).join());
+  expect(said).toEqual(
+    ['without the allow list', 'without the allow list', 'no ReferenceGrant'].map((words) =>
+      expect.stringContaining(words),
+    ),
+  );
 });
 
 it('tells whether timeouts with a unit, chain depths and unused error pages make a difference', async () => {

@@ -1,6 +1,7 @@
 // Finds the access rules that an object asks for while another object takes its requests to the same Service without them
 // (docs/concepts/traffic-impact.md#bypassed-access-rules).
 import { sameJson } from '../../store/json-value.js';
+import { parseDenial } from '../../template/denial.js';
 import type { Pausable } from '../../util/pausable.js';
 import { parseInstanceKey, refKey } from '../protocol/keys.js';
 import type { ObjectEvent } from '../protocol/messages.js';
@@ -200,16 +201,26 @@ export function bypassFix({ own, taker, answer }: Bypass): string {
   return `give both objects the same access rule, or ${paths}; if both change, use two steps: ${steps}`;
 }
 
-/** For the upgrade check: both objects of each stored bypass. They are served as before, but could not be created again. */
-export function bypassEvents(kinds: Kinds, index: TrafficIndex): readonly ObjectEvent[] {
+/**
+ * For the upgrade check and for `migrate`, which review nothing: an Event for both objects of each stored bypass. They are
+ * served as before, but the one that is written second would be denied.
+ */
+export function bypassEvents(kinds: Kinds, index: TrafficIndex, settings: object): readonly ObjectEvent[] {
+  const isUpgrade = 'upgradeFrom' in settings;
+  if (!isUpgrade && !('migrationReport' in settings)) return [];
   const router = new Router(index);
   const events = new Map<string, ObjectEvent>();
   for (const route of [...scan(index, 'route', []), ...scan(index, 'shadowed', [])]) {
     for (const bypass of bypassesOf(kinds, router, route)) {
-      for (const { object } of [bypass.own, bypass.answer]) {
-        const effect = `${bypassText(bypass, 'reach')}, so creating either object again is denied`;
-        const message = `${object.namespace}/${object.name}: ${effect}; give both objects the same access rule`;
-        events.getOrInsert(refKey(object), { ...refOf(object), type: 'Warning', reason: 'ChangedByUpgrade', message });
+      const reason = bypassText(bypass, 'reach');
+      const fix = 'give both objects the same access rule, or paths that do not overlap';
+      for (const { object, rule: field = 'spec' } of [bypass.own, bypass.answer]) {
+        const message = `${object.namespace}/${object.name}: ${reason}, so creating either object again is denied; ${fix}`;
+        const event: ObjectEvent = { ...refOf(object), type: 'Warning', reason: 'ChangedByUpgrade', message };
+        events.getOrInsert(
+          refKey(object),
+          isUpgrade ? event : { ...event, denial: parseDenial({ field, reason, fix }) },
+        );
       }
     }
   }

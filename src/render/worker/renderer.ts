@@ -259,8 +259,7 @@ export class Renderer {
       uidOf(snapshots.get(alias)?.find(namespace, name));
     const news = this.#timeline.news(this.#accepted?.state.effects, effects, uid);
     const losses = lossEvents(this.context.plan.config, this.accepted?.traffic ?? traffic, traffic, uid);
-    const isUpgradeCheck = 'upgradeFrom' in this.context.host.extraContext;
-    const bypasses = isUpgradeCheck ? bypassEvents(this.context.plan.config, traffic) : [];
+    const bypasses = bypassEvents(this.context.plan.config, traffic, this.context.host.extraContext);
     // Those Events would describe fields that the author never wrote.
     const events = [...news.events, ...losses, ...bypasses].filter((event) => !this.quarantine.isSubstituted(event));
     const dueAt = Math.min(news.dueAt ?? Infinity, clock.until);

@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from '@jest/globals';
 import { deleted, openCluster } from '../../controller/cluster.js';
-import { gateway, gatewayClass, httpRoute, prefixRule } from '../../controller/gateway-objects.js';
+import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from '../../controller/gateway-objects.js';
 import { ingress, ingressClass, rule, service } from '../../support/objects.js';
 import { drain } from '../../tools/live/reported-view.js';
 
@@ -96,4 +96,30 @@ it('limits a part of many large objects', async () => {
   expect(omitted.flatMap(({ routes }) => routes)).toEqual([]);
   expect(reported.length).toBeGreaterThan(30);
   expect(reported.map(({ name }) => name)).toContain('news');
+});
+
+it('changes the part of a route for any host when another namespace brings it requests', async () => {
+  const listeners = [{ ...HTTP_LISTENER, allowedRoutes: { namespaces: { from: 'All' } } }];
+  const parentRefs = [{ namespace: 'infra', name: 'edge' }];
+  const objects = [
+    ...[ingressClass, gatewayClass, gateway('infra', 'edge', listeners)],
+    ...['shop', 'blog'].flatMap((namespace) => service(namespace, 'web', 8080)),
+    ingress('shop', 'rest', { rules: [rule(undefined, ['Prefix', '/', 'web'])] }),
+    httpRoute('shop', 'any', { parentRefs, rules: [prefixRule('/status', 'web')] }),
+  ];
+  const shared = await openCluster(objects, { sharedGateway: 'infra/edge' });
+  const own = new Map();
+  const isShadowedWith = async (path) => {
+    await shared.store(
+      httpRoute('blog', 'news', { parentRefs, hostnames: ['news.test'], rules: [prefixRule(path, 'web')] }),
+    );
+    await shared.world.runtime.host.request('markReports', null);
+    await drain(shared.world.runtime.host, own);
+    return own.get('shop 0').content.routes.includes('"shadowed"');
+  };
+  expect([await isShadowedWith('/'), await isShadowedWith('/news'), await isShadowedWith('/')]).toEqual([
+    true,
+    false,
+    true,
+  ]);
 });
