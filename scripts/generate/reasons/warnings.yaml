@@ -188,8 +188,8 @@ Services and endpoints:
     meaning: No ReferenceGrant allows this reference to another namespace.
     fix: Add one in the namespace of the Service, Secret or ConfigMap.
   DestinationRefused:
-    meaning: The Service leads to a destination that the operator does not allow, so requests get a 503.
-    fix: Use a Service with a selector, or ask the operator to change `extraContext.destinations`.
+    meaning: The Service leads to a destination that the operator does not allow, or to a Service that another namespace serves only behind access rules. Requests get a 503.
+    fix: Use a Service with a selector, ask that namespace for a ReferenceGrant, or ask the operator to change `extraContext.destinations`.
   ExternalNameAddress:
     meaning: "`externalName` is an IP address that is not allowed, so requests get a 503."
     fix: Use a DNS name.
