@@ -86,7 +86,8 @@ export const FAMILIES = {
       renamed: [site('shop/renamed', { 'auth-secret': 'staff' }), secret('shop/staff', { auth: USERS })],
       plaintext: [secret('shop/users', { auth: 'ann:password' })],
     },
-    twoSteps: /^plaintext > (ingress|route)$/,
+    // The older Ingress would serve the path of the renamed one without its password.
+    twoSteps: /^plaintext > (ingress|route)$|^open > renamed$/,
   },
   certificates: {
     states: {
@@ -104,7 +105,9 @@ export const FAMILIES = {
       terminated: [site('shop/terminated', { 'auth-secret': 'users' }), secret('shop/users', { auth: USERS })],
       guarded: [site('shop/old'), site('shop/admin', { 'allow-source-range': '198.51.100.0/24' }, {}, '/admin')],
     },
-    twoSteps: /^(old|renamed|narrower) > guarded$|^guarded > (old|renamed|narrower)$/,
+    // A new name with a stricter or another rule is bypassed while the older Ingress has the host.
+    twoSteps:
+      /^(old|renamed|narrower) > (guarded|terminated)$|^(guarded|terminated) > (old|renamed|narrower)$|^guarded > terminated$|^(old|renamed) > narrower$/,
   },
   delegation: {
     states: {

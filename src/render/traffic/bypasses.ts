@@ -197,7 +197,7 @@ export function bypassFix({ own, taker, answer }: Bypass): string {
     taker.record.regex === undefined
       ? 'remove the path from one of them'
       : 'narrow the expression, or use a longer one for the protected path';
-  const steps = `first give ${titleOf(answer.object)} the rule or take it from ${titleOf(own.object)}, then repeat this`;
+  const steps = `first give ${titleOf(answer.object)} the rule, delete it, or take the rule from ${titleOf(own.object)}, then repeat this`;
   return `give both objects the same access rule, or ${paths}; if both change, use two steps: ${steps}`;
 }
 

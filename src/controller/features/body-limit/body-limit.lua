@@ -4,7 +4,8 @@
 local TOO_LARGE = {
   status = 413,
   headers = { ['content-type'] = { 'text/html' }, ['cache-control'] = { 'no-cache' } },
-  body = '<html><body><h1>413 Payload Too Large</h1>\nThe request entity exceeds the maximum allowed.\n</body></html>\n',
+  body = '<html><body><h1>413 Payload Too Large</h1>\n'
+    .. 'The request entity exceeds the maximum allowed.\n</body></html>\n',
 }
 
 local BodyLimit = { id = 'body-limit', flags = filter.FLT_CFG_FL_HTX }
