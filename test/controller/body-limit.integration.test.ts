@@ -322,5 +322,5 @@ it('tells the upgrade check of the objects whose limit now counts', async () => 
   ];
   const { events } = await openCluster(objects, { upgradeFrom: '0.7.0' });
   const named = events.filter(({ reason }) => reason === 'ClosedByUpgrade').map(({ name }) => name);
-  expect(named.sort()).toEqual(['api', 'limited']);
+  expect(named.sort()).toEqual(['api', 'limited', 'strict']);
 });

@@ -65,10 +65,12 @@ declare module '../../backend/model.js' {
 export const BODY_LIMIT = {
   annotations: ANNOTATIONS,
   publish(settings: Settings, instance) {
-    if (!settings.bodySizeMax || settings.bodyLengthRequired) return undefined;
-    const { lua } = instance.extraContext;
-    if (lua) requireScript(instance.shared, BODY_LIMIT_SCRIPT);
-    reportNewDefault(instance, lua ? countedBodies(settings.bodySizeMax.max) : REFUSED_BODIES);
+    const { bodySizeMax, bodyLengthRequired, blocked } = settings;
+    if (!bodySizeMax || blocked) return undefined;
+    const isCounted = counterOf(settings, instance) !== undefined;
+    if (isCounted) requireScript(instance.shared, BODY_LIMIT_SCRIPT);
+    const refusal = bodyLengthRequired ? OTHER_METHODS : REFUSED_BODIES;
+    reportNewDefault(instance, isCounted ? countedBodies(bodySizeMax.max) : refusal);
     return undefined;
   },
   objectPolicy: (settings: Settings, instance) =>
@@ -113,5 +115,11 @@ function countedBodies(max: number): NewDefault {
 const REFUSED_BODIES: NewDefault = {
   effect: 'a body without a Content-Length now gets a 411, because its bytes cannot be counted without Lua',
   step: 'remove the limit, or ask the operator to set extraContext.lua to true',
+  closes: true,
+};
+
+const OTHER_METHODS: NewDefault = {
+  effect: 'an HTTP/2 body without a Content-Length now gets a 411 with every method, not only POST, PUT and PATCH',
+  step: 'remove body-length-required if clients send those',
   closes: true,
 };
