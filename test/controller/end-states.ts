@@ -54,6 +54,9 @@ function backendTls(name: string, caName: string): object {
 const passthrough = (name: string, ranges: string): object =>
   site(`shop/${name}`, { 'ssl-passthrough': 'true', 'allow-source-range': ranges });
 const verifying = (secretName: string): object => site('shop/web', { 'auth-tls-secret': secretName }, TLS);
+const LOCKED = { 'allow-source-range': OFFICE };
+const expression = (annotations = {}): object =>
+  site('shop/web', { 'use-regex': 'true', ...annotations }, {}, '/app(/|$)(.*)');
 const edge = gateway('shop', 'edge');
 const delegation = { 'delegate-hosts': `${HOST}/blog=blog` };
 
@@ -67,6 +70,13 @@ export const FAMILIES = {
     },
     twoSteps: /^damaged > own$/,
   },
+  'overlapping paths': {
+    states: {
+      open: [expression(), site('shop/admin', {}, {}, '/app/admin')],
+      locked: [expression(LOCKED), site('shop/admin', LOCKED, {}, '/app/admin')],
+    },
+    twoSteps: /^(open > locked|locked > open)$/,
+  },
   'basic authentication': {
     states: {
       open: [site('shop/web'), edge, route('web'), secret('shop/users', { token: 'x' })],
@@ -76,7 +86,8 @@ export const FAMILIES = {
       renamed: [site('shop/renamed', { 'auth-secret': 'staff' }), secret('shop/staff', { auth: USERS })],
       plaintext: [secret('shop/users', { auth: 'ann:password' })],
     },
-    twoSteps: /^plaintext > (ingress|route)$/,
+    // The older Ingress would serve the path of the renamed one without its password.
+    twoSteps: /^plaintext > (ingress|route)$|^open > renamed$/,
   },
   certificates: {
     states: {
@@ -94,7 +105,9 @@ export const FAMILIES = {
       terminated: [site('shop/terminated', { 'auth-secret': 'users' }), secret('shop/users', { auth: USERS })],
       guarded: [site('shop/old'), site('shop/admin', { 'allow-source-range': '198.51.100.0/24' }, {}, '/admin')],
     },
-    twoSteps: /^(old|renamed|narrower) > guarded$|^guarded > (old|renamed|narrower)$/,
+    // A new name with a stricter or another rule is bypassed while the older Ingress has the host.
+    twoSteps:
+      /^(old|renamed|narrower) > (guarded|terminated)$|^(guarded|terminated) > (old|renamed|narrower)$|^guarded > terminated$|^(old|renamed) > narrower$/,
   },
   delegation: {
     states: {

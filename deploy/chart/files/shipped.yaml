@@ -763,6 +763,7 @@ spec:
       consumes:
         - routing
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
       effects:
@@ -786,6 +787,7 @@ spec:
       consumes:
         - routing
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
         - proxy-zones
@@ -829,6 +831,7 @@ spec:
         - routing
         - passthrough
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
         - proxy-zones
@@ -1425,7 +1428,10 @@ spec:
         - tcpServices
       group: tcp-backends
       kind: haproxy
+      consumes:
+        - routing
       optionalConsumes:
+        - routes
         - cluster-addresses
         - reference-grant
       effects:
@@ -1571,6 +1577,9 @@ spec:
       kind: text
       onlyIfReferenced: true
     basic-auth.lua:
+      kind: text
+      onlyIfReferenced: true
+    body-limit.lua:
       kind: text
       onlyIfReferenced: true
     client-hello.lua:
