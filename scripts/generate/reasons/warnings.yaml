@@ -355,9 +355,6 @@ Access rules and limits:
   HostUnprotected:
     meaning: "[`requiredProtection`](../guides/required-protection.md) lists the host, but some of its requests reach the application without an access rule."
     fix: Give the route or its Gateway an access rule, or ask the operator for an exception.
-  DefaultAccessRuleMissing:
-    meaning: "`defaultAnnotations` restricts the Ingresses, but the routes of the shared Gateway are open on the same address."
-    fix: Give the [Gateway](access.md#gateways) or the route an access rule. To keep the Gateway open without this warning, allow `0.0.0.0/0, ::/0`.
   AuthSecretMissing:
     meaning: The Secret of `auth-secret` does not exist, so requests get a 403.
     fix: Create it, or correct the name.

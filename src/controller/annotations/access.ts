@@ -21,6 +21,11 @@ function restrictsAccess(key: string, value: Optional<string>): boolean {
   return (isCompatible || featureOf(key) !== undefined) && !isNeutral(key, value);
 }
 
+/** Whether raw lines of HAProxy have an action that can keep a client from the Service. */
+export function mayRefuse(lines: Optional<string>): boolean {
+  return /\b(auth|deny|redirect|reject|return|silent-drop|tarpit)\b/.test(String(lines ?? ''));
+}
+
 /** The keys of the settings that restrict access. */
 export function accessSettings(settings: Settings): string[] {
   return Object.keys(settings).filter((key) => FEATURES.some(({ annotations }) => annotations?.[key]?.access));

@@ -5,21 +5,23 @@ import type { Instance } from '../common/instance.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { accessAnnotationKeys } from './access.js';
-import { readAnnotations } from './read.js';
-import { nginxRow, ownRow } from './table.js';
+import { defaultRulesOfOtherClass, keysOfRow, rowOfKey } from './default-rules.js';
+import { type Inheriting, readAnnotations } from './read.js';
 
 /**
  * The instance, with the default annotations added to its Ingress. A default applies unless the Ingress sets the same
- * row under a name that its class reads. An exempt solver is left without any annotation.
+ * row under a name that its class reads. It inherits the access rules whose names its class does not read. An exempt
+ * solver is left without any annotation.
  * @param nginx Whether the class opts in to ingress-nginx compatibility.
  */
-export function withDefaultAnnotations<T extends Instance>(instance: T, nginx = false): T {
+export function withDefaultAnnotations<T extends Instance>(instance: T, nginx = false): T & Inheriting {
   const { item } = instance;
   const defaults = defaultsOf(instance, nginx);
   const isExempt = isExemptSolver(instance, nginx);
-  if (!isExempt && Object.keys(defaults).length === 0) return instance;
+  const inherited = nginx || isExempt ? undefined : defaultRulesOfOtherClass(instance);
+  if (!isExempt && !inherited && Object.keys(defaults).length === 0) return instance;
   const annotations = isExempt ? {} : { ...item.metadata.annotations, ...defaults };
-  return { ...instance, item: { ...item, metadata: { ...item.metadata, annotations } } };
+  return { ...instance, inherited, item: { ...item, metadata: { ...item.metadata, annotations } } };
 }
 
 /**
@@ -38,7 +40,9 @@ export function isExemptSolver(instance: Instance, nginx = false): boolean {
 function hasOperatorRule(instance: Instance, nginx: boolean): boolean {
   const { extraContext, renderSubject } = instance;
   if (extraContext.externalAuth?.global?.url && !setsRow(instance, `${PREFIX}enable-global-auth`, nginx)) return true;
-  return renderSubject.alias === 'ingresses' && accessAnnotationKeys(defaultsOf(instance, nginx)).length > 0;
+  if (renderSubject.alias !== 'ingresses') return false;
+  if (accessAnnotationKeys(defaultsOf(instance, nginx)).length > 0) return true;
+  return !nginx && defaultRulesOfOtherClass(instance) !== undefined;
 }
 
 function defaultsOf(instance: Instance, nginx: boolean): Record<string, string> {
@@ -51,7 +55,8 @@ function defaultsOf(instance: Instance, nginx: boolean): Record<string, string> 
 /** Whether the object sets the row of this key, under a name that its class reads. Undefined if no row has the key. */
 function setsRow({ item }: Instance, key: string, nginx: boolean): boolean | undefined {
   const own = item.metadata.annotations ?? {};
-  return keysOfRow(key)?.some((name) => isRead(name, nginx) && (own[name] ?? null) !== null);
+  const row = rowOfKey(key);
+  return row && keysOfRow(row).some((name) => isRead(name, nginx) && (own[name] ?? null) !== null);
 }
 
 function isRead(key: string, nginx: boolean): boolean {
@@ -68,7 +73,7 @@ export function checkDefaultAnnotations(extraContext: ExtraContext): void {
 }
 
 function problemOf(key: string, value: string, extraContext: ExtraContext): string | undefined {
-  const row = ownRow(key) ?? nginxRow(key);
+  const row = rowOfKey(key);
   if (!row) return `use a supported annotation with the prefix ${PREFIX} or ${NGINX_PREFIX}`;
   if (row.changesMatching) return 'this annotation changes which requests an Ingress takes, so set it on the Ingress';
   const faults: Pick<Fault, 'reason' | 'expected'>[] = [];
@@ -85,10 +90,4 @@ function problemOf(key: string, value: string, extraContext: ExtraContext): stri
   }
   const [fault] = faults;
   return fault && `${fault.reason}${fault.expected ? `; expected ${fault.expected}` : ''}`;
-}
-
-/** All keys of the row that has this key. */
-function keysOfRow(key: string): string[] | undefined {
-  const row = ownRow(key) ?? nginxRow(key);
-  return row && [PREFIX + row.name, ...(row.nginx?.names ?? []).map((one) => NGINX_PREFIX + one)];
 }

@@ -14,16 +14,22 @@ import type { Settings } from './table.js';
 /** The former prefix of ingress-nginx. Charts still repeat annotations under it. */
 const OLD_NGINX_PREFIX = 'ingress.kubernetes.io/';
 
+export interface Inheriting {
+  /** Default access rules that the object does not override. They are read under either name, whatever its class. */
+  inherited?: Record<string, string> | undefined;
+}
+
 /**
  * Parses the annotations of an Ingress. A setting is undefined if its annotation is not set.
  * `blocked` means that an access rule cannot be enforced, so all requests must be refused.
  * @param nginx Whether the class opts in to ingress-nginx compatibility.
  */
-export function readAnnotations(instance: Instance, nginx = false): Settings {
+export function readAnnotations(instance: Instance & Inheriting, nginx = false): Settings {
   const annotations = instance.item.metadata.annotations ?? {};
   const settings: Settings & Record<string, unknown> = nginx ? { nginx } : {};
   const keys = Object.keys(annotations).filter((key) => annotations[key] !== null && (isOwn(key) || isForeign(key)));
-  if (keys.length === 0) return settings;
+  const { inherited } = instance;
+  if (keys.length === 0 && !inherited) return settings;
 
   const matches = matchRows(annotations, keys, nginx);
   const unmatched = keys.filter(
@@ -31,9 +37,13 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
   );
   if (reportForeign(instance, unmatched.filter(isForeign))) settings.blocked = true;
 
+  // A canary is served with the rules of its main Ingress.
+  const isCanary = matches.some(({ setting, value }) => setting === 'canary' && String(value).trim() === 'true');
+  if (inherited && !isCanary) matches.push(...matchRows(inherited, Object.keys(inherited), true));
+
   const { migrationReport } = instance.extraContext;
   const rejections: Rejection[] = [];
-  for (const { setting, row, key, overriddenBy } of matches) {
+  for (const { setting, row, key, value, overriddenBy } of matches) {
     if (overriddenBy) {
       if (annotations[key] === annotations[overriddenBy]) continue;
       warn(instance, 'AnnotationOverridden', `${key} is overridden by ${overriddenBy}`, {
@@ -47,7 +57,7 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
       warn(instance, 'AnnotationIgnored', message, { ...LACKS_PREREQUISITE, annotation: key });
     }
     try {
-      settings[setting] = parseAnnotation(instance, row, key);
+      settings[setting] = parseAnnotation(instance, row, key, value);
       if (migrationReport && row.difference) reportDifference(instance, row, key);
     } catch (error) {
       const { reason, given, expected = row.expected, fix = exampleFix(row) } = error as Fault;
@@ -93,6 +103,7 @@ interface RowMatch {
   ownName: string;
   row: Annotation & Pick<NginxAnnotation, 'difference' | 'isNoticeable'>;
   key: string;
+  value: unknown;
   overriddenBy?: string | undefined;
 }
 
@@ -106,7 +117,7 @@ function matchRows(annotations: Annotations, keys: string[], nginx: boolean): Ro
   const addMatches = (setting: string, row: Annotation): void => {
     const first = matches.length;
     if (ownNames.has(row.name) && !row.isNginxOnly)
-      matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name });
+      matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name, value: annotations[PREFIX + row.name] });
     const addNginx = (prefix: string, name: string): void => {
       const overriddenBy = matches[first]?.key;
       matches.push({
@@ -114,6 +125,7 @@ function matchRows(annotations: Annotations, keys: string[], nginx: boolean): Ro
         ownName: row.name,
         row: { ...row, ...row.nginx, name },
         key: prefix + name,
+        value: annotations[prefix + name],
         overriddenBy,
       });
     };
@@ -139,9 +151,8 @@ function namesUnder(prefix: string, keys: string[]): Set<string> {
   return new Set(keys.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)));
 }
 
-function parseAnnotation(instance: Instance, row: Annotation, key: string): unknown {
+function parseAnnotation(instance: Instance, row: Annotation, key: string, value: unknown): unknown {
   const { name, parse, multiline, expected } = row;
-  const value: unknown = instance.item.metadata.annotations?.[key];
   const field = annotationPath(key);
   const fix = exampleFix(row);
   const context: ParseContext = {

@@ -1,7 +1,6 @@
 import { objectKey, warn } from '../common/instance.js';
 import { isSharedGateway } from '../features/shared-gateway/settings.js';
 import { checkListenerAccess } from './access/check.js';
-import { warnIfSharedGatewayIsOpen } from './access/default-annotations.js';
 import { claimAddresses } from './service/addresses.js';
 import { servedGatewayClass, warnIfClassMissing } from './class.js';
 import { publishClientCertificate } from './tls/client-certificate.js';
@@ -30,7 +29,6 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
     access,
     authenticates,
   } = checkListenerAccess(instance, 'its ports are closed', listeners);
-  if (!access && !accessProblem) warnIfSharedGatewayIsOpen(instance);
   const allowsSets = readAllowsSets(instance);
   const { sockets, validations } = readSockets(instance, listeners, allowsSets);
   limitGatewaySize(instance, listeners, sockets, sharingOf(instance, allowsSets));

@@ -22,6 +22,7 @@ import { hasWholeHost, mayServe, permittedRules } from './hosts/ownership.js';
 import { keepFromRoutes } from './hosts/routes.js';
 import { withImplicitDefault } from './backends/implicit-default.js';
 import { checkPathsFit } from './limits.js';
+import { reportNewRules } from './new-defaults.js';
 import { claimMarker, hasExactEntry } from './paths/marked-sites.js';
 import { publishMoves } from './paths/moves.js';
 import { defaultHosts } from './paths/route-patterns.js';
@@ -44,6 +45,7 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   const annotated = withDefaultAnnotations(instance, nginx);
   const settings = readAnnotations(annotated, nginx);
   if (checkIngressPolicies(instance)) settings.blocked = true;
+  reportNewRules(instance, settings);
   warnAboutUnusedRouting(instance, settings);
   const requested = readRules(instance, settings);
   if (settings.canary) return publishCanary(instance, settings, requested, rank);

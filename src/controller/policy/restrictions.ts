@@ -1,6 +1,6 @@
 // Compares the access rules of two revisions of an object. In doubt, a revision counts as less restricted.
 import { toJson } from 'rendergate';
-import { accessAnnotationKeys } from '../annotations/access.js';
+import { accessAnnotationKeys, mayRefuse } from '../annotations/access.js';
 import { listOf } from '../common/fields.js';
 import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import type { Ingress } from '../common/kubernetes.js';
@@ -11,7 +11,6 @@ import { hasAccessFilter } from './filter-table.js';
 export type Restrictable = Ingress | HttpRoute | Gateway | ListenerSet;
 
 const RAW_LINES = `${PREFIX}config-backend`;
-const REFUSING_ACTION = /\b(auth|deny|redirect|reject|return|silent-drop|tarpit)\b/;
 const ALLOW_LIST = /\/(allow|allowlist|whitelist)-source-range$/;
 const DENY_LIST = /\/(deny|denylist)-source-range$/;
 
@@ -19,7 +18,7 @@ const DENY_LIST = /\/(deny|denylist)-source-range$/;
 export function restrictionsOf(object: Restrictable): Map<string, string> {
   const annotations = object.metadata.annotations ?? {};
   const keys = accessAnnotationKeys(annotations);
-  if (REFUSING_ACTION.test(String(annotations[RAW_LINES] ?? ''))) keys.push(RAW_LINES);
+  if (mayRefuse(annotations[RAW_LINES])) keys.push(RAW_LINES);
   const restrictions = new Map(keys.map((key) => [key, String(annotations[key])]));
   // The rules of other kinds have no filters.
   const filtered = listOf((object as HttpRoute).spec?.rules).filter(hasAccessFilter);

@@ -1,9 +1,10 @@
 // The annotations that apply to a route. They have the parsers of an Ingress's annotations.
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { isExemptSolver } from '../annotations/defaults.js';
-import { readAnnotations, withOnlyAnnotations } from '../annotations/read.js';
+import { type DefaultRules, rowOfKey, ruleKeysOf } from '../annotations/default-rules.js';
+import { type Inheriting, readAnnotations, withOnlyAnnotations } from '../annotations/read.js';
 import { ownRow, type Settings } from '../annotations/table.js';
-import { type Instance, rejectAccessRule } from '../common/instance.js';
+import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
 import { attempt, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
@@ -15,8 +16,10 @@ import type { AddedBytes } from '../policy/filters.js';
 import { publishFeatures } from '../policy/from-features.js';
 import { millisecondsOf } from '../values/durations.js';
 import { headerBytes } from '../values/headers.js';
+import { NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 
 const CONSEQUENCE = 'requests get a 403';
+const VERIFY_CLIENT = `${PREFIX}auth-tls-verify-client`;
 
 export const INVALID_AUTH_SECRET = 'InvalidAuthSecret';
 
@@ -40,24 +43,33 @@ function appliesToRoutes(key: string): boolean {
   return ownRow(key)?.appliesToRoutes === true;
 }
 
-function withRouteAnnotations(instance: Instance, event: Instance['event']): Instance {
-  return withOnlyAnnotations({ ...instance, event }, appliesToRoutes);
+function withRouteAnnotations(
+  instance: Instance,
+  inherited: DefaultRules | undefined,
+  event: Instance['event'],
+): Instance & Inheriting {
+  return { ...withOnlyAnnotations({ ...instance, event }, appliesToRoutes), inherited };
 }
 
 /** The settings of a route that `checkRouteAccess` has accepted. That function has recorded the Events. */
-export function routeSettings(instance: Instance): Settings {
-  return readAnnotations(withRouteAnnotations(instance, () => undefined));
+export function routeSettings(instance: Instance, defaults?: DefaultRules): Settings {
+  return readAnnotations(withRouteAnnotations(instance, defaults, () => undefined));
 }
 
-/** Validates all annotations of a route, looks for other controllers' policies, and records their Events. */
-export function checkRouteAccess(given: Instance): RouteAccess {
+/**
+ * Validates all annotations of a route, looks for other controllers' policies, and records their Events.
+ * @param defaults The default access rules that it gets on the shared Gateway.
+ */
+export function checkRouteAccess(given: Instance, defaults?: DefaultRules): RouteAccess {
   const { kind } = routeKindOf(given.renderSubject);
+  const isEnforced = (key: string): boolean => appliesToRoutes(key) || optsOutOfDefault(given, key);
   const denials = [
-    checkAnnotations(given, kind, CONSEQUENCE, appliesToRoutes),
+    checkAnnotations(given, kind, CONSEQUENCE, isEnforced),
     checkRoutePolicies(given, kind, CONSEQUENCE),
+    defaults && checkDefaultRules(given, kind, defaults),
   ].filter((problem) => problem !== undefined);
   if (denials.length === 0 && isExemptSolver(given)) return { restricts: false };
-  const instance = withRouteAnnotations(given, (type, reason, message, options) => {
+  const instance = withRouteAnnotations(given, defaults, (type, reason, message, options) => {
     const deny = options && 'deny' in options ? options.deny : undefined;
     if (deny) denials.push({ field: deny.field, message: `${deny.reason}, so requests get a 403; ${deny.fix}` });
     // A new Gateway must not be denied for a route that it makes this controller's.
@@ -79,7 +91,8 @@ export function checkRouteAccess(given: Instance): RouteAccess {
 
   const ofFeatures = publishFeatures(instance, settings);
   const { users, problem = ofFeatures } = checkUsers(instance, settings);
-  const restricts = externalAuth !== undefined || accessAnnotationKeys(instance.item.metadata.annotations).length > 0;
+  const restricts =
+    (externalAuth ?? defaults) !== undefined || accessAnnotationKeys(instance.item.metadata.annotations).length > 0;
   const idleMilliseconds = millisecondsOf(settings.timeoutServer ?? idleTimeout(settings));
   return {
     restricts,
@@ -88,4 +101,26 @@ export function checkRouteAccess(given: Instance): RouteAccess {
     addedBytes: { request: headerBytes(settings.requestHeaders), response: headerBytes(settings.responseHeaders) },
     ...(problem && { unresolved: { ...problem, reason: INVALID_AUTH_SECRET } }),
   };
+}
+
+function optsOutOfDefault({ item }: Instance, key: string): boolean {
+  return key === VERIFY_CLIENT && item.metadata.annotations?.[key] === 'off';
+}
+
+/** Client certificates and snippets exist only on Ingresses. */
+function checkDefaultRules(
+  instance: Instance,
+  kind: string,
+  defaults: DefaultRules,
+): { field: string; message: string } | undefined {
+  const key = ruleKeysOf(defaults).find((one) => !rowOfKey(one)?.appliesToRoutes);
+  if (key === undefined) return undefined;
+  const field = annotationPath(key);
+  const reason = `this rule of the operator's defaultAnnotations cannot be enforced on ${kind}s`;
+  const optOut = rowOfKey(key)?.isNginxOnly
+    ? `${NGINX_PREFIX}${rowOfKey(key)?.name} to ""`
+    : `${VERIFY_CLIENT} to "off"`;
+  const fix = `use an Ingress or another Gateway, or set ${optOut} to do without it`;
+  rejectAccessRule(instance, field, reason, { fix, ownChangesOnly: true });
+  return { field, message: `${reason}, so ${CONSEQUENCE}; ${fix}` };
 }

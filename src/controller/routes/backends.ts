@@ -1,5 +1,6 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
 import { type SafeText, text } from 'rendergate';
+import { defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { isExemptSolver } from '../annotations/defaults.js';
 import type { Settings } from '../annotations/table.js';
 import { routeUpstream, targetOf } from '../backend-tls/upstream.js';
@@ -19,7 +20,7 @@ import { formatVariables } from '../values/variables.js';
 import { routeSettings } from './access.js';
 import { resolveBackendRef } from './backend-refs.js';
 import { backendsPlanOf } from './cells.js';
-import { backendCopies } from './copies.js';
+import { backendCopies, type Copy } from './copies.js';
 import { withFilterBackends } from './filter-backends.js';
 import { forwardingPolicy } from './forwarding.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
@@ -39,7 +40,9 @@ const UNANNOTATED: Annotated = { settings: {}, policy: {} };
 export function writeRouteBackends(instance: Instance, printer: Printer<Backend>): SafeText {
   const plan = backendsPlanOf(instance);
   if (!plan) return text``;
-  const annotated = annotatedOf(instance, plan);
+  const variants = new Map<Copy['hasDefaults'], Annotated>();
+  const annotated = ({ hasDefaults }: Copy): Annotated =>
+    variants.getOrInsertComputed(hasDefaults, () => annotatedOf(instance, plan, hasDefaults));
   const { budget, tryWrite } = backendWriter(instance, printer);
   const backends = backendsOf(instance, backendCopies(plan), annotated, budget);
   warnAboutCredentials(instance, backends);
@@ -51,7 +54,7 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
     const made = backendsOf(
       silenced(instance),
       planned,
-      omitsAnnotations ? UNANNOTATED : annotated,
+      omitsAnnotations ? () => UNANNOTATED : annotated,
       writer.budget,
       isResolved,
     );
@@ -61,10 +64,10 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
   return written ?? writeFittingCopies(instance, plan, translate);
 }
 
-function annotatedOf(instance: Instance, plan: BackendsPlan): Annotated {
+function annotatedOf(instance: Instance, plan: BackendsPlan, hasDefaults = false): Annotated {
   if (plan.blocked) return UNANNOTATED;
   if (plan.isExemptSolver ?? isExemptSolver(instance)) return { settings: {}, policy: { https: { acmeOnly: true } } };
-  const settings = routeSettings(instance);
+  const settings = routeSettings(instance, hasDefaults ? defaultRulesOfRoute(instance) : undefined);
   const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));
   return {
     settings,
@@ -92,11 +95,13 @@ function forwardingOf(instance: Instance, name: string, target: Target, settings
 function backendsOf(
   instance: Instance,
   copies: RouteBackend[],
-  { settings, policy: shared }: Annotated,
+  annotated: (copy: Copy) => Annotated,
   budget: ServerBudget,
   isResolved = false,
 ): Backend[] {
-  const backends = copies.map(({ name, service, filters = {}, identity }): Backend => {
+  const backends = copies.map((copy): Backend => {
+    const { name, service, filters = {}, identity } = copy;
+    const { settings, policy: shared } = annotated(copy);
     const format = formatterOf(instance.renderSubject, service && targetOf(service));
     const responseHeaders = settings.responseHeaders && headerChanges(settings.responseHeaders, format);
     const policy = addToPolicy(responseHeaders ? { responseHeaders } : {}, filterPolicyOf(filters));

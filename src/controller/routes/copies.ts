@@ -9,24 +9,30 @@ export type Copy = {
   identity?: ClientIdentity;
   /** The Gateway and the ListenerSet whose access rules apply, as in `ParentAccess.parent`. */
   restrictedBy?: string[];
+  /** It is on the shared Gateway, and the route gets default access rules there. */
+  hasDefaults?: true;
 };
 
 /** The name of a backend's copy. The plain copy keeps the name. 96 bits keep two lists of parents from sharing a name. */
-export function backendNameFor(name: string, { identity, restrictedBy }: Copy): string {
+export function backendNameFor(name: string, { identity, restrictedBy, hasDefaults }: Copy): string {
   const client = identity === undefined ? '' : `:client-${identity}`;
   const parents = restrictedBy === undefined ? '' : `:via-${sha256(restrictedBy.join()).slice(0, 24)}`;
-  return name + client + parents;
+  return name + client + parents + (hasDefaults ? ':defaults' : '');
 }
 
-export function copyKey({ identity = '', restrictedBy = [] }: Copy): string {
-  return [identity, ...restrictedBy].join();
+export function copyKey({ identity = '', restrictedBy = [], hasDefaults = '' }: Copy): string {
+  return [identity, hasDefaults, ...restrictedBy].join();
 }
 
 /** The distinct copies that some sites need. */
 export function copiesOf(sites: readonly Copy[]): Copy[] {
   const copies = new Map<string, Copy>();
-  for (const { identity, restrictedBy } of sites) {
-    const copy = { ...(identity && { identity }), ...(restrictedBy && { restrictedBy }) };
+  for (const { identity, restrictedBy, hasDefaults } of sites) {
+    const copy = {
+      ...(identity && { identity }),
+      ...(restrictedBy && { restrictedBy }),
+      ...(hasDefaults && { hasDefaults }),
+    };
     copies.set(copyKey(copy), copy);
   }
   return [...copies.values()];

@@ -22,10 +22,11 @@ export function hasMissingService(instance: Instance, { backends }: BackendsPlan
 }
 
 /** Denies a change of a route whose backends do not fit once every Service exists, so that no Service can close it. */
-export function denyIfTooLarge(instance: Instance, { backends }: BackendsPlan, translate: Translate): void {
-  const resolved = backends.flatMap(
-    (one) => one.missing?.map((service) => routeBackend(instance.renderSubject, service, one.filters)) ?? one,
-  );
+export function denyIfTooLarge(instance: Instance, { backends, sites }: BackendsPlan, translate: Translate): void {
+  const defaults = sites.some(({ hasDefaults }) => hasDefaults) && { hasDefaults: true as const };
+  const resolved = backends
+    .flatMap((one) => one.missing?.map((service) => routeBackend(instance.renderSubject, service, one.filters)) ?? one)
+    .map((one) => ({ ...one, ...defaults }));
   const fits = (omitsAnnotations: boolean): boolean => {
     const { writer, make } = translate(resolved, { isResolved: true, omitsAnnotations });
     return writer.fits(make);

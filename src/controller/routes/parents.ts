@@ -4,6 +4,7 @@ import { intersectHostnames } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { describeProblem, reportProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
+import { isSharedGateway } from '../features/shared-gateway/settings.js';
 import { GATEWAY_GROUP } from '../gateway/status/conditions.js';
 import { type ParentNamespaces, routeHostProblems } from '../gateway/hosts/ownership.js';
 import { listenersForRoute } from '../gateway/index/lookup.js';
@@ -93,6 +94,7 @@ export function attach(
       programmed,
       hostnames: intersectHostnames(hostname, hostnames),
       ...(access && { access }),
+      ...(isSharedGateway(instance.extraContext, gateway) && { isShared: true as const }),
     }))
     .filter((one) => one.hostnames.length > 0);
   if (attached.length === 0) {

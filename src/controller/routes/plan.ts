@@ -1,5 +1,5 @@
 import { sortBy } from 'rendergate';
-import { isAcmeSolver } from '../common/acme-solver.js';
+import { defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { listOf, parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
@@ -9,7 +9,6 @@ import { attempt, describeProblem, reportProblem, type RouteProblem, withAnswer 
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { claimUserlist } from '../features/basic-auth/userlists.js';
 import { publishServices } from '../features/zones/services.js';
-import { warnIfRouteIsOpen } from '../gateway/access/default-annotations.js';
 import { hasAccessFilter } from '../policy/filter-table.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
 import { attachPolicies } from './backend-tls.js';
@@ -21,6 +20,7 @@ import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js
 import { inListedOrder } from './listener-order.js';
 import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
+import { reportDefaultRules } from './new-defaults.js';
 import { attach, withListeners } from './parents.js';
 import { readRouteRules } from './rules.js';
 import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
@@ -47,28 +47,34 @@ export function publishRoute(
   instance: RouteInstance & Metered,
   servedParents: ServedParent[],
 ): { attachments: Attachment[]; findings: RouteFindings } {
-  const access = checkRouteAccess(instance);
-  const { blocked, restriction, unresolved, users } = access;
   const findings: RouteFindings = {
     rejection: [],
     dropped: [],
     invalid: [],
     ignored: [],
-    unresolved: unresolved ? [unresolved] : [],
+    unresolved: [],
   };
   const hostnames = readHostnames(instance.item.spec?.hostnames, findings.rejection);
   const parents = withListeners(instance, servedParents, hostnames ?? ['*']);
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
+  const isShared = attachments.some(({ listeners }) => listeners.some((one) => one.isShared));
+  const offered = isShared ? defaultRulesOfRoute(instance) : undefined;
+  const isExemptSolver = isExemptFromParents(instance, parents, offered !== undefined) || undefined;
+  const defaults = isExemptSolver ? undefined : offered;
+  const access = checkRouteAccess(instance, defaults);
+  const { blocked, restriction, unresolved, users } = access;
+  if (unresolved) findings.unresolved.push(unresolved);
   attachPolicies(instance, parents, attachments, findings.unresolved);
   // If not all listeners fit, those that the route names come first.
   const namedFirst = sortBy(attachments, ({ parentRef }) => (parentRef.sectionName ? 0 : 1));
   const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
-  const isExemptSolver = isExemptFromParents(instance, parents) || undefined;
-  const ownSites = sitesOf(instance, [...listeners.values()], isExemptSolver);
+  const ownSites = sitesOf(instance, [...listeners.values()], {
+    isExempt: isExemptSolver,
+    hasDefaults: defaults !== undefined,
+  });
   const sites = hostnames ? withPrecedence(ownSites, parents, hostnames) : [];
   warnOfShadowedHostnames(instance, parents, sites);
   const isRestricted = access.restricts || listOf(instance.item.spec?.rules).some(hasAccessFilter);
-  if (!isRestricted) warnIfOpen(instance, parents, attachments);
   const excess: RouteProblem[] = [];
   const publishAttached = (): void => {
     for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
@@ -109,6 +115,7 @@ export function publishRoute(
     if (served.length > 0) {
       findings.isHeld = findings.rejection.length > 0 || restriction !== undefined;
       publishPlan(instance, parents, { ...plan, sites: served }, findings);
+      reportDefaultRules(instance, parents, { ...plan, sites: served }, offered);
     }
     if (served.length === sites.length) return true;
     if (served.length === 0 && excess.length > 0) return void findings.rejection.push(...excess);
@@ -150,13 +157,6 @@ function readHostnames(given: Optional<readonly unknown[]>, problems: RouteProbl
   if (parsed?.length === 0) return ['*'];
   const valid = parsed?.filter((hostname) => hostname !== undefined);
   return valid?.length ? valid : undefined;
-}
-
-function warnIfOpen(instance: RouteInstance, parents: RouteParent[], attachments: Attachment[]): void {
-  if (!instance.extraContext.defaultAnnotations || isAcmeSolver(instance)) return;
-  const open = parents.filter(({ access }, index) => !access && attachments[index]?.listeners.length);
-  const gateways = open.map(({ gateway }) => gateway);
-  warnIfRouteIsOpen(instance, gateways);
 }
 
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {

@@ -4,7 +4,7 @@ import { isAcmeSolver } from '../common/acme-solver.js';
 import type { RouteProblem } from '../common/problems.js';
 import { restrictingParents } from '../gateway/access/exemptions.js';
 import { UNUSABLE_IDENTITY } from '../gateway/tls/client-certificate.js';
-import { copiesOf, copyKey } from './copies.js';
+import { copiesOf, type Copy, copyKey } from './copies.js';
 import type { Attachment, RouteInstance, RouteParent, RoutePlan, RouteSite } from './types.js';
 
 // With one server each, this many backends fit in the size limit for servers.
@@ -13,21 +13,25 @@ const MAX_BACKENDS = 512;
 /** No parent has this title, so a copy with it refuses every request. */
 const FURTHER_PARENTS = 'a further parent';
 
-/** Whether only the access rules of a parent would keep a certificate authority from this route. */
-export function isExemptFromParents(instance: RouteInstance, parents: RouteParent[]): boolean {
+/** Whether only a parent's or a default access rule would keep a certificate authority from this route. */
+export function isExemptFromParents(instance: RouteInstance, parents: RouteParent[], hasDefaults: boolean): boolean {
   return (
-    parents.some(({ access }) => access) &&
+    (hasDefaults || parents.some(({ access }) => access)) &&
     isAcmeSolver(instance) &&
     accessAnnotationKeys(instance.item.metadata.annotations).length === 0
   );
 }
 
 /** @param isExempt The result of `isExemptFromParents`. */
-export function sitesOf(instance: RouteInstance, listeners: Attachment['listeners'], isExempt = false): RouteSite[] {
+export function sitesOf(
+  instance: RouteInstance,
+  listeners: Attachment['listeners'],
+  { isExempt = false, hasDefaults = false } = {},
+): RouteSite[] {
   const { namespace } = instance.renderSubject;
   return listeners
     .filter(({ programmed }) => programmed)
-    .flatMap(({ id, hostnames, identity, access = [] }) =>
+    .flatMap(({ id, hostnames, identity, access = [], isShared }) =>
       hostnames.map((hostname) => {
         const restrictedBy = isExempt ? [] : restrictingParents(access, namespace, [hostname]);
         return {
@@ -35,6 +39,7 @@ export function sitesOf(instance: RouteInstance, listeners: Attachment['listener
           hostname,
           ...(identity && { identity }),
           ...(restrictedBy.length > 0 && { restrictedBy }),
+          ...(hasDefaults && isShared && { hasDefaults: true as const }),
         };
       }),
     );
@@ -57,7 +62,7 @@ export function sitesWithinCopies(
   const kept = copies.slice(0, room - 1).map(copyKey);
   const lost = copies.length - kept.length;
   const field = 'spec.parentRefs';
-  if (copies.some(({ restrictedBy }) => restrictedBy)) {
+  if (copies.some(isRestricted)) {
     const cause = `the route is too large for the ${copies.length} different access rules and certificates of its parents`;
     const message = `${cause}, so requests fail for ${lost} of those combinations; split the route`;
     unresolved.push({ field, reason: 'UnsupportedValue', message });
@@ -68,7 +73,12 @@ export function sitesWithinCopies(
   }
   return sites.map((site) => {
     if (kept.includes(copyKey(site))) return site;
-    const closed = { ...site, identity: UNUSABLE_IDENTITY };
-    return site.restrictedBy ? { ...closed, restrictedBy: [FURTHER_PARENTS] } : closed;
+    const { listener, hostname, routeHostname } = site;
+    const closed = { listener, hostname, ...(routeHostname && { routeHostname }), identity: UNUSABLE_IDENTITY };
+    return isRestricted(site) ? { ...closed, restrictedBy: [FURTHER_PARENTS] } : closed;
   });
+}
+
+function isRestricted({ restrictedBy, hasDefaults }: Copy): boolean {
+  return (restrictedBy ?? hasDefaults) !== undefined;
 }

@@ -25,7 +25,7 @@ export type RoutePlan = {
   /** The only backend answers 403. */
   blocked?: true;
   users?: UsersSource;
-  /** It is an ACME solver that the rules of its parents leave out, so it takes only challenges. */
+  /** It is an ACME solver that the rules of its parents and the default rules leave out, so it takes only challenges. */
   isExemptSolver?: true;
 };
 
@@ -111,6 +111,8 @@ export type Attachment = {
     hostnames: string[];
     identity?: ClientIdentity;
     access?: ParentAccess[];
+    /** It belongs to the shared Gateway, or to a ListenerSet of that. */
+    isShared?: true;
   }[];
   refusal?: RouteProblem;
   /** Names the listeners or hostnames on which the route is accepted but not served. */

@@ -24,15 +24,10 @@ const responseRewrite = when(/^[ -~]+$/, 'one line of ASCII text', (entry) =>
   entry.value === 'off' ? UNNEEDED : asAnnotation(entry),
 );
 
-/** The routes of the shared Gateway have the address of the Ingresses, so that Gateway gets the list too. */
-const sourceRange =
-  (ownName: string): Translation =>
-  (entry) => {
-    const value = networksOf(entry.value)?.join(',');
-    if (value === undefined) return invalid(NETWORKS);
-    if (value !== '') entry.values.set(['sharedGateway', 'annotations', `rendergate.dev/${ownName}`], value);
-    return asAnnotation({ ...entry, value });
-  };
+const sourceRange: Translation = (entry) => {
+  const value = networksOf(entry.value)?.join(',');
+  return value === undefined ? invalid(NETWORKS) : asAnnotation({ ...entry, value });
+};
 
 const timeout = (directive: string): Translation =>
   when(...SECONDS, ({ value, values }) => values.set(['extraContext', 'defaults', directive], `${value}s`));
@@ -119,8 +114,8 @@ const KEYS: Readonly<Record<string, Translation>> = {
   'proxy-send-timeout': when(...SECONDS, asAnnotation),
   'ssl-redirect': ifChanged(true, asBooleanAnnotation),
   'force-ssl-redirect': ifChanged(false, asBooleanAnnotation),
-  'whitelist-source-range': sourceRange('allow-source-range'),
-  'denylist-source-range': sourceRange('deny-source-range'),
+  'whitelist-source-range': sourceRange,
+  'denylist-source-range': sourceRange,
   'custom-http-errors': when(/^[45]\d\d(\s*,\s*[45]\d\d)*$/, 'status codes from 400 to 599', asAnnotation),
   'service-upstream': ifChanged(false, asBooleanAnnotation),
   'load-balance': when(/^(round_robin|ewma)$/, 'round_robin or ewma', asAnnotation),

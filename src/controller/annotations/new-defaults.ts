@@ -1,0 +1,27 @@
+// What the upgrade check says about annotations that release 0.7.0 ignored.
+import type { Instance } from '../common/instance.js';
+import { reportNewDefault } from '../common/new-defaults.js';
+import { PREFIX } from '../values/prefixes.js';
+import { rowOfKey } from './default-rules.js';
+
+/** @param reach What the rules did not apply to before. */
+export function reportInheritedRules(instance: Instance, keys: string[], reach: string): void {
+  if (keys.length === 0) return;
+  const names = keys.map((key) => {
+    const row = rowOfKey(key);
+    return row && !row.isNginxOnly ? PREFIX + row.name : key;
+  });
+  reportNewDefault(instance, {
+    effect: `it gets ${keys.join(' and ')} of defaultAnnotations, whose access rules now apply to ${reach}`,
+    step: `if other clients need it, give it its own ${names.join(' and ')}`,
+    closes: true,
+  });
+}
+
+export function reportExemptSolver(instance: Instance): void {
+  reportNewDefault(instance, {
+    effect: 'this ACME solver is exempt from the access rules in defaultAnnotations, so it takes only plain challenges',
+    step: 'if it is no solver, give it an access rule of its own',
+    closes: false,
+  });
+}
