@@ -26,7 +26,8 @@ Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its 
 A timeout, interval, tolerance or slow start can have several units, as in \`1m30s\`.
 
 An invalid value is denied. The denial lists the object's other invalid values too, each with its fix.
-An unknown annotation with the prefix \`${PREFIX}\` is ignored with a [warning](routing.md#warnings).
+An unknown annotation with the prefix \`${PREFIX}\` is denied. A stored object that has one is served without it, and can still be edited.
+If the name resembles an access rule, that object answers 403 instead.
 If it resembles an access rule, such as \`whitelist-source-range\` or \`auth-uri\`, a change that adds it or edits its value is denied, with the right name.
 An Ingress that is stored with it is served without the rule, and is a problem in \`rendergate status\`.
 The same goes for an annotation among the labels, or under a mistyped prefix such as \`rendergate.io/\`. One on a Service or an IngressClass gets a warning.

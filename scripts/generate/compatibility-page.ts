@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type * as Foreign from '../../src/controller/annotations/foreign.js';
+import type * as Foreign from '../../src/controller/foreign-policies/controllers.js';
 import { PROJECT_ROOT } from './paths.js';
 import { ALL_ROWS } from './annotations-page.js';
 import { loadModule } from './load-module.js';
 
-const { ACCESS_RULES, CONTROLLERS } = loadModule<typeof Foreign>('annotations/foreign');
+const { ACCESS_RULES, CONTROLLERS } = loadModule<typeof Foreign>('foreign-policies/controllers');
 
 export const COMPATIBILITY_PAGE = join(PROJECT_ROOT, 'docs/reference/ingress-nginx.md');
 
@@ -35,12 +35,13 @@ routes answer 403 and it gets an \`AccessRuleNotEnforced\` Event. You can still 
 | --- | --- |
 ${listRows(ACCESS_RULES)}
 
-| Controller | Prefixes checked |
-| --- | --- |
-${listRows(CONTROLLERS)}
+| Controller | Prefixes checked | Further names |
+| --- | --- | --- |
+${controllerRows()}
 
 A rule is accepted if it is empty or switched off, allows both \`0.0.0.0/0\` and \`::/0\` as cert-manager's solver does, or is
-repeated with the same value under its \`rendergate.dev/\` name. Traefik's middlewares can be
+repeated with the same value under its \`rendergate.dev/\` name. Traefik's middlewares, Kong's plugins, APISIX's plugin
+configurations and AWS's security groups can be
 [acknowledged](foreign-policies.md#acknowledge-a-policy).
 
 With \`extraContext.unsupportedAccessRules: warn\`, these Ingresses are served **without the rule** and get an
@@ -50,8 +51,7 @@ annotation answers 403.
 ## Other annotations
 
 The remaining annotations of these controllers are ignored. The Ingress gets one \`ForeignAnnotation\` warning that lists them
-with their equivalents. Annotations of Kong, Contour, APISIX and the AWS and Azure load balancer controllers get only
-this warning, even if they restrict access.
+with their equivalents.
 `;
 }
 
@@ -62,6 +62,12 @@ function supportedRows(): string {
     return [row(codeList(nginx.names), `[\`${name}\`](annotations.md#${name})`, nginx.difference ?? '')];
   })
     .sort()
+    .join('\n');
+}
+
+function controllerRows(): string {
+  return Object.entries(CONTROLLERS)
+    .map(([title, { prefixes, rules = {} }]) => row(title, codeList(prefixes), codeList(Object.keys(rules))))
     .join('\n');
 }
 

@@ -344,7 +344,7 @@ Client certificates and TLS to backends:
 
 Access rules and limits:
   AccessRuleNotEnforced:
-    meaning: An access rule is invalid, misspelled or unsupported. The message says whether requests are refused, or pass without it.
+    meaning: An access rule is invalid, misspelled or unsupported, so requests are refused.
     fix: Correct the rule, or replace it with a supported one.
   AccessRuleIgnored:
     meaning: Another controller's access rule is not enforced, and requests pass without it.

@@ -5,37 +5,15 @@ import type { Optional } from '../common/kubernetes.js';
 import type { ExtraContext } from '../common/settings.js';
 import { nearestName } from '../common/spelling.js';
 import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
+import { ACCESS_RULES, ALLOW_LISTS, controllerOf, DENY_LISTS, foreignRuleOf } from '../foreign-policies/controllers.js';
 import type { Annotation } from '../values/annotation.js';
-import { COMPATIBILITY, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
+import { COMPATIBILITY, PREFIX } from '../values/prefixes.js';
 import { findRow, nginxRow } from './table.js';
-
-/** The controllers whose access rules are recognized, with their annotation prefixes. */
-export const CONTROLLERS = {
-  'ingress-nginx': [NGINX_PREFIX],
-  'NGINX Ingress Controller': ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/', 'appprotectdos.f5.com/'],
-  'HAProxy Kubernetes Ingress Controller': ['haproxy.org/', 'haproxy.com/'],
-  'HAProxy Ingress': ['haproxy-ingress.github.io/', 'ingress.kubernetes.io/'],
-  Traefik: ['traefik.ingress.kubernetes.io/'],
-};
-
-/** Cloud load balancers, Kong, Contour and APISIX. Their annotations only get the warning. */
-const OTHER_PREFIX = /^([\w-]+\.ingress\.kubernetes\.io|konghq\.com|projectcontour\.io|k8s\.apisix\.apache\.org)\//;
-
-const ALLOW_LISTS = ['allowlist-source-range', 'whitelist-source-range', 'allow-list', 'whitelist'];
-const DENY_LISTS = ['denylist-source-range', 'deny-list', 'blacklist'];
-
-/** Names that restrict access or can contain a restriction, by feature. `*` matches the start or end of a name. */
-export const ACCESS_RULES = {
-  'raw configuration': ['*-snippet', '*-snippets', 'config-backend*', 'config-frontend*', 'cr-backend'],
-  'authentication rule': ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
-  'source address rule': [...ALLOW_LISTS, ...DENY_LISTS],
-  'access policy': ['policies', 'route-acl', 'router.middlewares', 'router.tls.options'],
-  'web application firewall': ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
-  'TLS passthrough': ['ssl-passthrough'],
-};
 
 /** Options of an access rule that restrict nothing by themselves. */
 const OPTION = /^auth-(realm|secret-type|signin|cache|keepalive|response-headers|method|tls-error-page|tls-pass-)/;
+/** The same for AWS, where `auth-type` decides. */
+const AWS_OPTION = /^alb\..*\/auth-(?!type$)/;
 const OFF = /^(false|f|0|off)$/i;
 const SWITCH = /^enable-|-enable$|^ssl-passthrough$|^auth-tls-verify-client$/;
 
@@ -49,8 +27,9 @@ const OPT_OUTS: Record<string, (extraContext: ExtraContext) => unknown> = {
 
 /** Other controllers' names for a setting, by its name here or in ingress-nginx. */
 export const SYNONYMS = {
-  'allow-source-range': ALLOW_LISTS,
-  'denylist-source-range': DENY_LISTS,
+  'allow-source-range': [...ALLOW_LISTS, 'inbound-cidrs'],
+  'denylist-source-range': [...DENY_LISTS, 'blocklist-source-range'],
+  'auth-url': ['auth-uri'],
   'auth-secret': ['basic-auth-secret'],
   'auth-realm': ['basic-auth-realm'],
   'auth-tls-secret': ['client-ca'],
@@ -66,7 +45,7 @@ export const SYNONYMS = {
 };
 
 export function isForeign(key: string): boolean {
-  return hasKnownAccessRules(key) || OTHER_PREFIX.test(key);
+  return controllerOf(key) !== undefined;
 }
 
 /** Tells the author about annotations that have no effect. Returns whether the routes must refuse all requests. */
@@ -134,6 +113,7 @@ export function isNeutral(key: string, given: Optional<string>): boolean {
   const name = nameOf(key);
   const value = String(given ?? '').trim();
   if (value === '' || (SWITCH.test(name) && OFF.test(value))) return true;
+  if (foreignRuleOf(key)?.neutral?.test(value)) return true;
   // cert-manager sets this on its solver Ingresses.
   const ranges = ALLOW_LISTS.includes(name) ? value.split(/[\s,]+/) : [];
   return ranges.includes('0.0.0.0/0') && ranges.includes('::/0');
@@ -141,7 +121,8 @@ export function isNeutral(key: string, given: Optional<string>): boolean {
 
 /** The kind of access rule, or undefined if the annotation is not one. */
 export function featureOf(key: string): string | undefined {
-  return hasKnownAccessRules(key) ? featureOfName(nameOf(key)) : undefined;
+  if (!isForeign(key) || AWS_OPTION.test(key)) return undefined;
+  return foreignRuleOf(key)?.feature ?? featureOfName(nameOf(key));
 }
 
 /** @param name An annotation's key without its prefix. */
@@ -163,10 +144,6 @@ export function equivalentOf(key: string): Annotation | undefined {
     findRow((row) => !row.isNginxOnly && row.nginx?.names.includes(name)) ??
     findRow((row) => !row.isNginxOnly && row.name === name)
   );
-}
-
-function hasKnownAccessRules(key: string): boolean {
-  return Object.values(CONTROLLERS).some((prefixes) => prefixes.some((prefix) => key.startsWith(prefix)));
 }
 
 function nameOf(key: string): string {

@@ -1,116 +1,141 @@
-// Unknown annotations under rendergate's prefix that are meant to restrict access.
+// Unknown annotations under rendergate's prefix. All are denied, and a stored one that resembles an access rule closes its object.
 import { quote } from '../common/fields.js';
-import { annotationPath, type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { annotationPath, type Instance, objectKey, rejectAccessRule } from '../common/instance.js';
+import type { Annotations, Optional } from '../common/kubernetes.js';
+import { reportNewDefault } from '../common/new-defaults.js';
 import { nearestName } from '../common/spelling.js';
-import { isAcknowledged } from '../foreign-policies/acknowledged.js';
+import { ACKNOWLEDGED } from '../foreign-policies/acknowledged.js';
 import type { Annotation } from '../values/annotation.js';
 import { COMPATIBILITY, isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { equivalentOf, featureOfName, isNeutral, SYNONYMS } from './foreign.js';
 import { allRows, nginxRow, ownRow } from './table.js';
 
-export interface MisnamedRule {
-  key: string;
+/** An access rule that nothing reads, because of its name or its place. */
+export interface UnreadRule {
+  field: string;
+  value: Optional<string>;
   reason: string;
   fix: string;
 }
 
-interface IgnoredRule extends Omit<MisnamedRule, 'key'> {
-  field: string;
-  /** How `status` names it. */
-  subject: string;
-  value: unknown;
-}
+/** Selects the keys that have an effect on a kind. */
+type IsEnforced = (key: string) => boolean;
 
 const MAX_TYPING_ERRORS = 2;
 /** An object can have thousands of annotations, and each search compares one with all known names. */
 const MAX_SEARCHES = 50;
+const UNKNOWN_FIX = 'use a name from the annotation reference, or a prefix of your own';
 
 /** What shows the purpose of a name that resembles no known one, by the annotation for that purpose. */
 const PURPOSES = {
-  'deny-source-range': /(deny|black|block)-?list|^(deny|denied|block|blocked)-(ip|cidr|source)/,
-  'allow-source-range': /(allow|white)-?list|^allow(ed)?-(ip|cidr|source)|^source-range/,
-  'auth-secret': /basic-?auth|htpasswd/,
-  'auth-url': /(external|forward)-?auth/,
+  'deny-source-range':
+    /(deny|black|block)-?list|^(deny|denied|block|blocked)-(ip|cidr|source|network|subnet|address|range|client|from)/,
+  'allow-source-range':
+    /(allow|white)-?list|^(allow(ed)?|permit(ted)?)-(ip|cidr|source|network|subnet|address|range|client|from)|^(source|ip)-(range|filter|restrict|allow)|^(internal|private|vpn)(-only)?$/,
+  'auth-tls-secret': /^mtls\b|mutual-(tls|auth)|client-cert/,
+  'auth-secret': /basic-?auth|passw(or)?d/,
+  'auth-url': /(external|forward)-?auth|^(require-)?(auth|authentication|login|sso|oauth2?)(-(required|proxy|url))?$/,
   'jwt-provider': /^(jwt|jwks|oidc)\b/,
 };
 
-/** Denies the misnamed access rules of an Ingress, and warns about its other unknown annotations. */
-export function checkUnknownAnnotations(instance: Instance): void {
-  const misnamed = misnamedRules(instance, 'Ingress', (key) => !ownRow(key)?.isNginxOnly);
-  for (const [index, key] of unknownKeys(instance).entries()) {
-    const rule = misnamed.get(key);
-    if (rule) {
-      rejectMisnamedRule(instance, rule);
-      continue;
-    }
-    const row = index < MAX_SEARCHES ? intendedRow(normalizedName(key)) : undefined;
-    const hint = row && !row.isNginxOnly ? `; did you mean ${row.name}?` : '';
-    warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored${hint}`, SAME_IN_NGINX);
+/** Denies the unknown annotations of an Ingress. If it returns a rule, the caller must refuse all requests. */
+export function checkUnknownAnnotations(instance: Instance): UnreadRule[] {
+  const { annotations } = instance.item.metadata;
+  const misnamed = misnamedRules(annotations);
+  for (const rule of misnamed.values()) rejectUnreadRule(instance, rule);
+  denyUnknownKeys(
+    instance,
+    unknownKeys(annotations).filter((key) => !misnamed.has(key)),
+  );
+  return [...misnamed.values()];
+}
+
+/** A stored object is served without them, and can be edited as long as they stay the same. */
+export function denyUnknownKeys(instance: Instance, keys: string[]): void {
+  for (const [index, key] of keys.entries()) {
+    const row = intendedRow(normalizedName(key), index);
+    const fix = row && !row.isNginxOnly ? `rename it to ${PREFIX}${row.name}, or remove it` : UNKNOWN_FIX;
+    denyIgnoredKey(instance, 'UnknownAnnotation', key, { reason: 'this annotation does not exist', fix });
   }
 }
 
-/**
- * The misnamed access rules of the instance's object, by key.
- * @param isEnforced Selects the known keys that have an effect on this kind.
- */
+export function denyIgnoredKey(
+  instance: Pick<Instance, 'item' | 'renderSubject' | 'event' | 'extraContext'>,
+  warning: string,
+  key: string,
+  { reason, fix }: Pick<UnreadRule, 'reason' | 'fix'>,
+): void {
+  const subject = instance.renderSubject.namespace ? `${objectKey(instance)}: ` : '';
+  const deny = { field: annotationPath(key), reason, fix, ownChangesOnly: true };
+  instance.event('Warning', warning, `${subject}${quote(key)} is ignored: ${reason}; ${fix}`, { deny });
+  const effect = `it is served as before, but ${quote(key)} is denied if the object is created again`;
+  reportNewDefault(instance, { effect, step: fix, closes: false });
+}
+
+/** By key. */
 export function misnamedRules(
-  instance: Instance,
-  kind: string,
-  isEnforced: (key: string) => boolean,
-): Map<string, MisnamedRule> {
-  const annotations = instance.item.metadata.annotations ?? {};
-  const rules = new Map<string, MisnamedRule>();
-  for (const [index, key] of unknownKeys(instance).entries()) {
+  given: Optional<Annotations>,
+  kind = 'Ingress',
+  isEnforced: IsEnforced = (key) => ownRow(key)?.isNginxOnly !== true && ownRow(key) !== undefined,
+): Map<string, UnreadRule> {
+  const annotations = given ?? {};
+  const rules = new Map<string, UnreadRule>();
+  const keys = unknownKeys(annotations).filter((key) => !isEnforced(key));
+  for (const [index, key] of keys.entries()) {
     const name = normalizedName(key);
-    const row = index < MAX_SEARCHES ? intendedRow(name) : undefined;
-    const restrictsAccess = row?.access === true || featureOfName(name) !== undefined;
-    const isRepetition = row && isEnforced(PREFIX + row.name) && annotations[PREFIX + row.name] === annotations[key];
-    if (!restrictsAccess || isRepetition || isNeutral(key, annotations[key])) continue;
-    rules.set(key, { key, reason: 'this access annotation does not exist', fix: fixFor(name, row, kind, isEnforced) });
+    const value = annotations[key];
+    const row = intendedRow(name, index);
+    // A mistyped option such as auth-signin leaves its rule in force.
+    const restrictsAccess = row?.access === true || (featureOfName(name) !== undefined && !row?.requires);
+    const isRepetition = row && isEnforced(PREFIX + row.name) && annotations[PREFIX + row.name] === value;
+    if (!restrictsAccess || isRepetition || isNeutral(key, value) || isSwitchedOff(value)) continue;
+    const fix = fixFor(name, row, kind, isEnforced);
+    rules.set(key, { field: annotationPath(key), value, reason: 'this access annotation does not exist', fix });
   }
   return rules;
 }
 
-export function rejectMisnamedRule(instance: Instance, { key, reason, fix }: MisnamedRule): void {
-  const value = instance.item.metadata.annotations?.[key];
-  rejectIgnoredRule(instance, { field: annotationPath(key), subject: key, value, reason, fix });
-}
-
-/** Denies a change that adds the rule or edits its value. A stored object is served without it, and `status` says so. */
-export function rejectIgnoredRule(instance: Instance, { field, subject, value, reason, fix }: IgnoredRule): void {
-  const consequence = 'requests pass without this check';
+/** The caller must refuse all requests. */
+export function rejectUnreadRule(
+  instance: Instance,
+  { field, value, reason, fix }: UnreadRule,
+  consequence?: string,
+): void {
   rejectAccessRule(instance, field, reason, { value, fix, ownChangesOnly: true }, consequence);
-  const cause = `${subject}: ${reason}, so ${consequence}`;
-  // No route lies within this scope, so only the annotation is reported as left out.
-  instance.traffic.fault({ field, cause, fix, scope: field, omitsRoutes: true });
 }
 
-function unknownKeys({ item }: Instance): string[] {
-  const annotations = item.metadata.annotations ?? {};
-  return Object.keys(annotations).filter((key) => {
-    if (!isOwn(key) || annotations[key] === null || isAcknowledged(key, annotations)) return false;
+export function unknownKeys(annotations: Optional<Annotations>): string[] {
+  return Object.keys(annotations ?? {}).filter((key) => {
+    if (!isOwn(key) || annotations?.[key] === null || key === ACKNOWLEDGED) return false;
     const row = ownRow(key);
     return row === undefined || row.isNginxOnly;
   });
+}
+
+function isSwitchedOff(value: Optional<string>): boolean {
+  return /^(false|off)$/i.test(String(value).trim());
 }
 
 function normalizedName(key: string): string {
   return key.slice(PREFIX.length).toLowerCase().replace(/[_.]/g, '-');
 }
 
-/** The annotation that the author probably meant. */
-function intendedRow(name: string): Annotation | undefined {
-  const knownNames = [
-    ...allRows().flatMap((row) => [row.name, ...(row.nginx?.names ?? [])]),
-    ...Object.values(SYNONYMS).flat(),
-  ];
+/**
+ * The annotation that the author probably meant.
+ * @param index That of the name among the object's unknown ones.
+ */
+function intendedRow(name: string, index: number): Annotation | undefined {
+  const knownNames =
+    index >= MAX_SEARCHES
+      ? []
+      : [...allRows().flatMap((row) => [row.name, ...(row.nginx?.names ?? [])]), ...Object.values(SYNONYMS).flat()];
   const intended =
     nearestName(name, knownNames, MAX_TYPING_ERRORS) ??
     Object.entries(PURPOSES).find(([, pattern]) => pattern.test(name))?.[0];
   return intended === undefined ? undefined : (equivalentOf(PREFIX + intended) ?? ownRow(PREFIX + intended));
 }
 
-function fixFor(name: string, row: Annotation | undefined, kind: string, isEnforced: (key: string) => boolean): string {
+function fixFor(name: string, row: Annotation | undefined, kind: string, isEnforced: IsEnforced): string {
   if (!row) return 'use a name from the annotation reference, or restrict access elsewhere and remove the annotation';
   const inCompatibleClass = (nginxName: string): string =>
     `use ${NGINX_PREFIX}${nginxName} on an Ingress whose class has ${COMPATIBILITY}: ingress-nginx`;

@@ -1,13 +1,8 @@
 import type { Annotations, Optional } from '../common/kubernetes.js';
+import { foreignRuleOf } from './controllers.js';
 
-/** Lists the policies and Traefik's middlewares and TLS options without which an object may be served. */
+/** Lists the policies, middlewares, plugins and the like without which an object may be served. */
 export const ACKNOWLEDGED = 'rendergate.dev/acknowledged-policies';
-
-/** What each annotation of Traefik names. A TLS option can require client certificates. */
-const REFERENCES: Record<string, string> = {
-  'traefik.ingress.kubernetes.io/router.middlewares': 'middleware',
-  'traefik.ingress.kubernetes.io/router.tls.options': 'TLS option',
-};
 
 export function acknowledgedIn(annotations: Optional<Annotations>): string[] {
   return namesIn(annotations?.[ACKNOWLEDGED]);
@@ -15,16 +10,15 @@ export function acknowledgedIn(annotations: Optional<Annotations>): string[] {
 
 /** Whether the annotation is the acknowledgement, or names only objects that are acknowledged. */
 export function isAcknowledged(key: string, annotations: Optional<Annotations>): boolean {
-  if (!Object.hasOwn(REFERENCES, key)) return key === ACKNOWLEDGED;
+  if (!foreignRuleOf(key)?.lists) return key === ACKNOWLEDGED;
   const acknowledged = acknowledgedIn(annotations);
   return namesIn(annotations?.[key]).every((name) => acknowledged.includes(name));
 }
 
 /** The fix for an annotation that can be acknowledged. */
 export function acknowledgementFix(key: string): string | undefined {
-  return Object.hasOwn(REFERENCES, key)
-    ? `replace each ${REFERENCES[key]} that restricts access, then list them all in ${ACKNOWLEDGED}`
-    : undefined;
+  const noun = foreignRuleOf(key)?.lists;
+  return noun && `replace each ${noun} that restricts access, then list them all in ${ACKNOWLEDGED}`;
 }
 
 function namesIn(value: Optional<string>): string[] {

@@ -1,8 +1,15 @@
 // The annotations that have no effect on a Gateway or a route, and the access rules that cannot be enforced there.
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { equivalentOf, featureOfName, isForeign, isNeutral, isOptOut } from '../annotations/foreign.js';
-import { misnamedRules, rejectMisnamedRule } from '../annotations/misnamed.js';
+import {
+  denyUnknownKeys,
+  misnamedRules,
+  rejectUnreadRule,
+  unknownKeys,
+  type UnreadRule,
+} from '../annotations/misnamed.js';
 import { checkMisplacedAnnotations } from '../annotations/misplaced.js';
+import { isNewlyRecognized } from '../annotations/new-defaults.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
@@ -12,7 +19,12 @@ import { isOwn, PREFIX } from '../values/prefixes.js';
 import { appliesToParents } from './access/annotations.js';
 import { unknownFields } from './unknown-fields.js';
 
-type Restriction = { field: string; message: string };
+export type Restriction = {
+  field: string;
+  message: string;
+  /** Release 0.7.0 served the object. */
+  isNew?: boolean;
+};
 
 const FIX =
   `use an annotation of ${PREFIX} that applies to HTTPRoutes, serve these hosts with an Ingress, ` +
@@ -30,9 +42,14 @@ export function checkAnnotations(
   consequence: string,
   isEnforced: (key: string) => boolean = () => false,
 ): Restriction | undefined {
-  checkMisplacedAnnotations(instance);
-  const filters = checkUnknownFilters(instance, consequence);
-  return checkAnnotationKeys(instance, kind, consequence, isEnforced) ?? filters;
+  const misplaced = checkMisplacedAnnotations(instance, consequence).map((rule) => restrictionOf(rule, consequence));
+  const filters = checkUnknownFilters(instance, consequence) ?? [];
+  const all = [checkAnnotationKeys(instance, kind, consequence, isEnforced), filters, misplaced].flat();
+  return all.find(({ isNew }) => !isNew) ?? all[0];
+}
+
+function restrictionOf({ field, reason, fix }: UnreadRule, consequence: string): Restriction {
+  return { field, message: `${reason}, so ${consequence}; ${fix}`, isNew: true };
 }
 
 function checkUnknownFilters(instance: Instance, consequence: string): Restriction | undefined {
@@ -49,7 +66,7 @@ function checkAnnotationKeys(
   kind: string,
   consequence: string,
   isEnforced: (key: string) => boolean,
-): Restriction | undefined {
+): Restriction[] {
   const annotations = instance.item.metadata.annotations ?? {};
   const hasEffect = (key: string): boolean => !isNeutral(key, annotations[key]) || isOptOut(key, instance);
   const keys = Object.keys(annotations)
@@ -57,31 +74,45 @@ function checkAnnotationKeys(
     .filter((key) => !isEnforced(key) && !(key === DELEGATE_HOSTS && enforcesOwnership(instance.extraContext)))
     .filter((key) => !isAcknowledged(key, annotations))
     .sort();
-  if (keys.length === 0) return undefined;
+  if (keys.length === 0) return [];
 
   const access = new Set(accessAnnotationKeys(annotations).filter((key) => keys.includes(key)));
   // Raw configuration, and another controller's name under this prefix, can be meant to restrict access too.
   for (const key of keys) if (isOwn(key) && featureOfName(key.slice(PREFIX.length))) access.add(key);
   const reason = `this access annotation is not enforced on ${kind}s`;
-  const misnamed = misnamedRules(instance, kind, isEnforced);
+  const misnamed = misnamedRules(annotations, kind, isEnforced);
   const rejected: Restriction[] = [];
   for (const key of access) {
     if (isOwn(key) || instance.extraContext.unsupportedAccessRules !== 'warn') {
       const fix = misnamed.get(key)?.fix ?? replacementOf(key, kind) ?? FIX;
       // A new Gateway or GatewayClass must not be denied for an object that it makes this controller's.
       rejectAccessRule(instance, annotationPath(key), reason, { fix, ownChangesOnly: true }, consequence);
-      rejected.push({ field: annotationPath(key), message: `${reason}, so ${consequence}; ${fix}` });
+      rejected.push({
+        field: annotationPath(key),
+        message: `${reason}, so ${consequence}; ${fix}`,
+        isNew: isNewlyRecognized(key),
+      });
     } else {
       warn(instance, 'AccessRuleIgnored', `${key} is not enforced; requests pass without this check`);
     }
   }
-  for (const key of keys.filter((one) => !access.has(one))) {
+  const others = keys.filter((one) => !access.has(one));
+  const unknown = new Set(unknownKeys(annotations));
+  denyUnknownKeys(
+    instance,
+    others.filter((key) => unknown.has(key) && !misnamed.has(key)),
+  );
+  for (const key of others) {
     const rule = misnamed.get(key);
     const warning = isOwn(key) ? 'AnnotationIgnored' : 'ForeignAnnotation';
-    if (rule) rejectMisnamedRule(instance, rule);
-    else warn(instance, warning, `${key} has no effect on ${kind}s; ${replacementOf(key, kind) ?? 'remove it'}`);
+    if (rule) {
+      rejectUnreadRule(instance, rule, consequence);
+      rejected.push(restrictionOf(rule, consequence));
+    } else if (!unknown.has(key)) {
+      warn(instance, warning, `${key} has no effect on ${kind}s; ${replacementOf(key, kind) ?? 'remove it'}`);
+    }
   }
-  return rejected[0];
+  return rejected;
 }
 
 /** What does the annotation's work on this kind, as a fix. */

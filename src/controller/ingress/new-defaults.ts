@@ -2,17 +2,38 @@
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { defaultRulesOfOtherClass, ruleKeysOf } from '../annotations/default-rules.js';
 import { isExemptSolver, withDefaultAnnotations } from '../annotations/defaults.js';
-import { reportExemptSolver, reportInheritedRules } from '../annotations/new-defaults.js';
-import { readAnnotations } from '../annotations/read.js';
+import { reportForeign } from '../annotations/foreign.js';
+import type { UnreadRule } from '../annotations/misnamed.js';
+import {
+  isNewlyRecognized,
+  reportExemptSolver,
+  reportInheritedRules,
+  reportUnreadRules,
+} from '../annotations/new-defaults.js';
+import { readAnnotations, withOnlyAnnotations } from '../annotations/read.js';
 import type { Settings } from '../annotations/table.js';
-import { silenced } from '../common/instance.js';
+import { annotationPath, silenced } from '../common/instance.js';
 import { attempt } from '../common/problems.js';
+import { isAcknowledged } from '../foreign-policies/acknowledged.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { isOwn } from '../values/prefixes.js';
 import type { IngressInstance } from './types.js';
 
-export function reportNewRules(instance: IngressInstance, { nginx = false, canary }: Settings): void {
+export function reportNewRules(
+  instance: IngressInstance,
+  { nginx = false, canary }: Settings,
+  unread: UnreadRule[],
+): void {
   if (!('upgradeFrom' in instance.extraContext) || wasClosed(instance, nginx)) return;
+  const { annotations } = instance.item.metadata;
+  const foreign = accessAnnotationKeys(annotations).filter((key) => isNewlyRecognized(key) && isRefused(instance, key));
+  const fields = [...unread.map(({ field }) => field), ...foreign.map(annotationPath)];
+  if (fields.length > 0)
+    return reportUnreadRules(
+      instance,
+      fields.map((field) => ({ field, isNew: true })),
+    );
+
   const inherited = nginx || canary ? undefined : defaultRulesOfOtherClass(instance);
   if (!inherited) return;
   if (!isExemptSolver(instance)) return reportInheritedRules(instance, ruleKeysOf(inherited), 'every class');
@@ -20,7 +41,12 @@ export function reportNewRules(instance: IngressInstance, { nginx = false, canar
   if (!externalAuth?.global?.url && !accessAnnotationKeys(defaultAnnotations).some(isOwn)) reportExemptSolver(instance);
 }
 
+function isRefused(instance: IngressInstance, key: string): boolean {
+  return !isAcknowledged(key, instance.item.metadata.annotations) && reportForeign(silenced(instance), [key]);
+}
+
 function wasClosed(given: IngressInstance, nginx: boolean): boolean {
-  const instance = { ...withDefaultAnnotations(silenced(given), nginx), inherited: undefined };
+  const known = withOnlyAnnotations(silenced(given), (key) => !isNewlyRecognized(key));
+  const instance = { ...withDefaultAnnotations(known, nginx), inherited: undefined };
   return checkIngressPolicies(silenced(given)) || attempt([], () => readAnnotations(instance, nginx))?.blocked === true;
 }

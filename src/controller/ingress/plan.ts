@@ -40,12 +40,11 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   const { shared } = instance;
   const rank = rankOf(instance);
   const nginx = usesNginx(instance);
-  checkUnknownAnnotations(instance);
-  checkMisplacedAnnotations(instance);
+  const unread = [...checkUnknownAnnotations(instance), ...checkMisplacedAnnotations(instance)];
   const annotated = withDefaultAnnotations(instance, nginx);
   const settings = readAnnotations(annotated, nginx);
-  if (checkIngressPolicies(instance)) settings.blocked = true;
-  reportNewRules(instance, settings);
+  if (checkIngressPolicies(instance) || unread.length > 0) settings.blocked = true;
+  reportNewRules(instance, settings, unread);
   warnAboutUnusedRouting(instance, settings);
   const requested = readRules(instance, settings);
   if (settings.canary) return publishCanary(instance, settings, requested, rank);

@@ -1,6 +1,8 @@
 // Compares the access rules of two revisions of an object. In doubt, a revision counts as less restricted.
 import { toJson } from 'rendergate';
 import { accessAnnotationKeys, mayRefuse } from '../annotations/access.js';
+import { misnamedRules } from '../annotations/misnamed.js';
+import { misplacedRules } from '../annotations/misplaced.js';
 import { listOf } from '../common/fields.js';
 import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import type { Ingress } from '../common/kubernetes.js';
@@ -20,6 +22,9 @@ export function restrictionsOf(object: Restrictable): Map<string, string> {
   const keys = accessAnnotationKeys(annotations);
   if (mayRefuse(annotations[RAW_LINES])) keys.push(RAW_LINES);
   const restrictions = new Map(keys.map((key) => [key, String(annotations[key])]));
+  for (const [key, { value }] of misnamedRules(annotations)) restrictions.set(key, String(value));
+  // No parser accepts such a value, so a Gateway's fallback that takes it over is closed.
+  for (const { intended, value } of misplacedRules(object.metadata)) restrictions.set(intended, `\0${value}`);
   // The rules of other kinds have no filters.
   const filtered = listOf((object as HttpRoute).spec?.rules).filter(hasAccessFilter);
   if (filtered.length > 0) restrictions.set('spec.rules', toJson(filtered));

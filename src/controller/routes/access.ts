@@ -2,6 +2,7 @@
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { isExemptSolver } from '../annotations/defaults.js';
 import { type DefaultRules, rowOfKey, ruleKeysOf } from '../annotations/default-rules.js';
+import { reportUnreadRules } from '../annotations/new-defaults.js';
 import { type Inheriting, readAnnotations, withOnlyAnnotations } from '../annotations/read.js';
 import { ownRow, type Settings } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
@@ -83,8 +84,12 @@ export function checkRouteAccess(given: Instance, defaults?: DefaultRules): Rout
   };
   const externalAuth = attempt(faults, () => externalAuthOf({ ...instance, event: denyOnly }, settings).externalAuth);
   for (const { deny } of faults) if (deny) rejectAccessRule(instance, deny.field, deny.reason, deny);
+  reportUnreadRules(given, denials);
   const [denial] = denials;
-  if (denial) return { blocked: true, restricts: true, restriction: { ...denial, reason: 'UnsupportedValue' } };
+  if (denial) {
+    const { field, message } = denial;
+    return { blocked: true, restricts: true, restriction: { field, message, reason: 'UnsupportedValue' } };
+  }
   // Quarantine writes this list. Blocked backends have a profile that is always loaded.
   if (['0.0.0.0/0', '::/0'].every((all) => settings.denySourceRange?.includes(all)))
     return { blocked: true, restricts: true };

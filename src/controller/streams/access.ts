@@ -1,4 +1,5 @@
 // HAProxy sees no requests, so of the access rules only source ranges can be enforced.
+import { reportUnreadRules } from '../annotations/new-defaults.js';
 import { readAnnotations, withOnlyAnnotations } from '../annotations/read.js';
 import { annotationField, ownRow, rowOf, type Settings } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
@@ -60,7 +61,9 @@ export function checkStreamAccess(instance: Instance): StreamAccess {
     const field = annotationField(instance, allow ? 'allowSourceRange' : 'denySourceRange');
     refuse(field, `there are more than ${MAX_SOURCE_RANGES} source ranges`, { fix: 'merge them into larger networks' });
   }
-  const restriction = problems[0] && { ...problems[0], reason: 'UnsupportedValue' };
+  reportUnreadRules(instance, problems);
+  const [first] = problems;
+  const restriction = first && { field: first.field, message: first.message, reason: 'UnsupportedValue' };
   // Quarantine writes this list.
   const deniesAll = ['0.0.0.0/0', '::/0'].every((all) => deny?.includes(all));
   return {

@@ -1,5 +1,6 @@
 // Validates the access rules of a Gateway or ListenerSet, and publishes the files and scripts that they need.
 import type { Denial } from 'rendergate';
+import { reportUnreadRules } from '../../annotations/new-defaults.js';
 import type { Settings } from '../../annotations/table.js';
 import type { Gateway, ListenerSet } from '../../common/gateway-api.js';
 import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
@@ -64,7 +65,10 @@ export function checkListenerAccess(
   }
 
   const { settings, exempt, invalid } = readRules(instance, consequence);
-  const restriction = unsupported ?? invalid ?? policies.find(({ sectionName }) => sectionName === undefined);
+  const ofObject = policies.find(({ sectionName }) => sectionName === undefined);
+  const restrictions = [unsupported, invalid, ofObject].filter((one) => one !== undefined);
+  reportUnreadRules(instance, restrictions);
+  const [restriction] = restrictions;
   if (restriction) return { problem: { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` } };
   if (!settings || !exempt || !hasAccessRule(settings)) {
     warnAboutIdleExemptions(instance);
