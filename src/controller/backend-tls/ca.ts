@@ -4,11 +4,10 @@ import { isName, parseList, quote } from '../common/fields.js';
 import type { ObjectReference } from '../common/gateway-api.js';
 import type { Optional } from '../common/kubernetes.js';
 import type { Problem } from '../gateway/types.js';
-import { type FileSource, readCaBundle } from '../tls/secret-files.js';
+import { type FileSource, readCaBundle, SYSTEM_CA } from '../tls/secret-files.js';
 import { chainProblem, withTrustAnchors } from '../tls/trust-anchors.js';
 import type { PolicyInstance } from './types.js';
 
-export const SYSTEM_CA = '@system-ca';
 const FIELD = 'spec.validation.caCertificateRefs';
 /** The CRD's limit. */
 const MAX_REFS = 8;

@@ -9,6 +9,10 @@ import { chainProblem, withTrustAnchors } from './trust-anchors.js';
 
 /** The problem of a Secret that does not exist. */
 export const SECRET_MISSING = 'is missing';
+export const CA_MISSING = 'has no ca.crt';
+
+/** HAProxy's name for the CAs of the system. */
+export const SYSTEM_CA = '@system-ca';
 
 /** `ca` is ca.crt, and `anchors` its copy with trust settings; `crl` is ca.crl; `client` is tls.crt with tls.key. */
 type FileKind = 'ca' | 'anchors' | 'crl' | 'client';
@@ -95,7 +99,7 @@ export function readCaBundle(
     : find(resources, { alias: 'referencedConfigMaps', namespace, name });
   if (!found) return { problem: SECRET_MISSING };
   const value = found.data['ca.crt'];
-  if (typeof value !== 'string' || value === '') return { problem: 'has no ca.crt' };
+  if (typeof value !== 'string' || value === '') return { problem: CA_MISSING };
   if (!isSecret) return readBundle(value, 'ca.crt', found.source);
   return readBundle(/^[A-Za-z0-9+/=\s]*$/.test(value) ? base64Decode(value) : '', 'ca.crt', found.source);
 }

@@ -42,7 +42,7 @@ export const ANNOTATIONS = {
     expected: 'http, https, h2 or h2-tls',
     description:
       'Sets the protocol that HAProxy uses to reach the Service. `h2` is HTTP/2 without TLS, and `h2-tls` with it. ' +
-      'The default comes from [`appProtocol`](backends.md#protocol). Only `proxy-ssl-verify` turns on verification.',
+      'The default comes from [`appProtocol`](backends.md#protocol). `proxy-ssl-secret` or `proxy-ssl-verify` turns on verification.',
     example: 'https',
     nginx: {
       names: ['backend-protocol'],
@@ -56,12 +56,13 @@ export const ANNOTATIONS = {
     parse: parseSecretName,
     expected: 'NAME or NAMESPACE/NAME of a Secret in the namespace of the Ingress',
     description:
-      'Names the Secret for [TLS to the Service](backends.md#tls): the CAs in `ca.crt`, and an optional client ' +
+      'Names the Secret for [TLS to the Service](backends.md#tls): the CAs in `ca.crt` that verify it, and an optional client ' +
       'certificate in `tls.crt` and `tls.key`.',
     example: 'backend-tls',
     nginx: {
       names: ['proxy-ssl-secret'],
-      difference: 'The Secret must be in the namespace of the Ingress. Its `ca.crl` is not read.',
+      difference:
+        'The Secret must be in the namespace of the Ingress. Its `ca.crl` is not read. One without a client certificate turns on verification.',
       isNoticeable: false,
     },
   },
@@ -69,14 +70,16 @@ export const ANNOTATIONS = {
     name: 'proxy-ssl-verify',
     parse: parseOnOff,
     expected: ON_OFF,
-    description: "Verifies the server's certificate against `proxy-ssl-secret` and `proxy-ssl-name`. Off by default.",
+    description:
+      "Verifies the server's certificate for `proxy-ssl-name`. On by default if `proxy-ssl-secret` has a CA. " +
+      "Without that Secret, it uses the system's CAs.",
     example: 'on',
     nginx: {
       names: ['proxy-ssl-verify'],
       difference:
-        'Denied without `proxy-ssl-secret`. A failed verification gives a 503, not a 502. The chain depth is not ' +
-        'limited.',
-      isNoticeable: false,
+        "Without `proxy-ssl-secret`, it uses the system's CAs. A failed verification gives a 503, not a 502. " +
+        'The chain depth is not limited.',
+      isNoticeable: (value, { has }) => value === 'on' && !has('proxy-ssl-secret'),
     },
   },
   proxySslName: {

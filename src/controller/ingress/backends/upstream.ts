@@ -3,15 +3,19 @@ import { annotationField, type Settings } from '../../annotations/table.js';
 import type { Target, Upstream } from '../../backend/model.js';
 import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../../backend/upstream.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { reportNewDefault } from '../../common/new-defaults.js';
 import { chosenServers, withHttp1WebSockets } from '../../features/upstream/feature.js';
 import {
+  CA_MISSING,
   denyDamagedFile,
   publishCaFile,
   publishClientFile,
   readClientCertificate,
   readOwnCa,
   SECRET_MISSING,
+  SYSTEM_CA,
 } from '../../tls/secret-files.js';
+import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
 import { resolveAsNginx } from './nginx-services.js';
 import type { BackendRef, IngressInstance } from '../types.js';
 
@@ -64,21 +68,45 @@ export function publishUpstreamTls(instance: IngressInstance, { proxySslSecret: 
   instance.shared.publish('upstream-tls', `${namespace}/${secret.name}`, files);
 }
 
+/**
+ * Whether the server's certificate is verified with the CA of proxy-ssl-secret. A Secret without a client certificate has
+ * no other purpose. ingress-nginx needs a ca.crt beside every client certificate, so under its name that asks for nothing.
+ */
+function verifiesServer(instance: Instance, name: string, given: boolean | undefined): boolean {
+  if (given !== undefined) return given;
+  const client = readClientCertificate(instance, name);
+  if (!client.pem && !client.problem) return true;
+  const { problem } = readOwnCa(instance, name);
+  return hasOwnName(instance) && problem !== CA_MISSING;
+}
+
+function hasOwnName({ item, extraContext }: Instance): boolean {
+  const { annotations } = item.metadata;
+  const key = `${PREFIX}proxy-ssl-secret`;
+  if (annotations?.[key]) return true;
+  return Boolean(extraContext.defaultAnnotations?.[key]) && !annotations?.[`${NGINX_PREFIX}proxy-ssl-secret`];
+}
+
 /** Warns and returns undefined if a file is not available. The backend must then have no servers. */
 function tlsFilesOf(
   instance: IngressInstance,
-  { proxySslSecret: secret, proxySslVerify: verify }: Settings,
+  { proxySslSecret: secret, proxySslVerify }: Settings,
 ): UpstreamTls | undefined {
   if (!secret) {
-    if (!verify) return {};
-    fail(annotationField(instance, 'proxySslVerify'), 'has no CA to verify the server with', {
-      expected: 'the annotation proxy-ssl-secret as well',
-      fix: 'set proxy-ssl-secret to a Secret that has ca.crt',
+    if (!proxySslVerify) return {};
+    const effect = "proxy-ssl-verify without proxy-ssl-secret is now served, and verifies with the system's CAs";
+    reportNewDefault(instance, {
+      effect,
+      step: 'name a Secret with ca.crt if the Service has a private CA',
+      closes: false,
     });
+    return { caFile: SYSTEM_CA };
   }
+  const verify = verifiesServer(instance, secret.name, proxySslVerify);
   const key = `${instance.renderSubject.namespace}/${secret.name}`;
   const files = instance.shared.select('routing', 'upstream-tls', key);
   const problem = files ? (files.client.problem ?? (verify && files.ca.problem)) : SECRET_MISSING;
+  if (files && !files.client.problem && verify && !proxySslVerify) reportImpliedVerification(instance, key);
   if (!files || problem) {
     warn(instance, 'BackendSecretUnusable', `requests get a 503: Secret ${key} ${problem}`, {
       differs: problem !== SECRET_MISSING,
@@ -97,6 +125,17 @@ function tlsFilesOf(
   return { caFile: verify ? files.ca.path : undefined, clientFile: files.client.path };
 }
 
+function reportImpliedVerification(instance: Instance, secret: string): void {
+  const effect = `the certificate of its Service is now verified with the CA in Secret ${secret}, or requests get a 503`;
+  const step = 'check that CA and proxy-ssl-name, or set proxy-ssl-verify to "off"';
+  reportNewDefault(instance, { effect, step, closes: true });
+  if (instance.extraContext.migrationReport) {
+    const annotation = `${NGINX_PREFIX}proxy-ssl-secret`;
+    const message = `${annotation}: the Service is verified, because Secret ${secret} has no client certificate; ${step}`;
+    warn(instance, 'AnnotationDiffers', message, { differs: true, annotation });
+  }
+}
+
 /** Applies denyDamagedFile to the parts of proxy-ssl-secret that the settings use. */
 export function denyDamagedUpstreamSecret(
   instance: Instance,
@@ -107,6 +146,7 @@ export function denyDamagedUpstreamSecret(
   if (client.problem && client.fix) {
     instance.shared.publish('unusable-secret', `${instance.renderSubject.namespace}/${secret.name}`, client.problem);
   }
-  const content = proxySslVerify && !client.problem ? readOwnCa(instance, secret.name) : client;
+  const verifies = verifiesServer(instance, secret.name, proxySslVerify);
+  const content = verifies && !client.problem ? readOwnCa(instance, secret.name) : client;
   denyDamagedFile(instance, annotationField(instance, 'proxySslSecret'), secret.name, content);
 }
