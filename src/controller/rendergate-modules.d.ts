@@ -175,6 +175,7 @@ declare module 'rendergate' {
     hasOtherReadings?: boolean | undefined;
     except?: string | undefined;
     isPublic?: boolean | undefined;
+    requestHosts?: string[] | undefined;
     skipsDefaultRoute?: boolean | undefined;
   }
 

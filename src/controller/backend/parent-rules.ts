@@ -17,5 +17,7 @@ export type ParentRules = {
   /** Why every request is refused. */
   failure?: TrafficFailure;
   credential?: Credential;
+  /** As in `ParentAccess`. */
+  hasLogin?: true;
   needsOwnSection: boolean;
 };

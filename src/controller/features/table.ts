@@ -17,7 +17,7 @@ import { HOST_ALIASES } from './host-aliases/feature.js';
 import { HOST_OWNERSHIP } from './host-ownership/feature.js';
 import { HTTP2 } from './http2/feature.js';
 import { HTTP3 } from './http3/feature.js';
-import { HTTPS } from './https/feature.js';
+import { HTTPS, LOGIN_REDIRECT } from './https/feature.js';
 import { JWT } from './jwt/feature.js';
 import { MIRROR } from './mirror/feature.js';
 import { NGINX_SNIPPETS } from './nginx-snippets/feature.js';
@@ -52,6 +52,7 @@ const TABLE = [
   // Access rules and limits. A feature that answers requests itself skips the entries after it.
   PUBLIC_RESPONSES,
   HTTPS,
+  LOGIN_REDIRECT,
   CLIENT_CERTIFICATES,
   FIXED_RESPONSES,
   SOURCE_RANGES,

@@ -80,10 +80,10 @@ export const DENY_LISTS = ['denylist-source-range', 'deny-list', 'blacklist'];
 /** Names that restrict access or can contain a restriction, under every prefix. `*` matches the start or end of a name. */
 export const ACCESS_RULES = {
   'raw configuration': ['*-snippet', '*-snippets', 'config-backend*', 'config-frontend*', 'cr-backend'],
-  [AUTHENTICATION]: ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
-  [ADDRESSES]: [...ALLOW_LISTS, ...DENY_LISTS],
-  [POLICY]: ['policies', 'route-acl', 'router.middlewares', 'router.tls.options'],
-  [FIREWALL]: ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
+  'authentication rule': ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
+  'source address rule': [...ALLOW_LISTS, ...DENY_LISTS],
+  'access policy': ['policies', 'route-acl', 'router.middlewares', 'router.tls.options'],
+  'web application firewall': ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
   'TLS passthrough': ['ssl-passthrough'],
 };
 

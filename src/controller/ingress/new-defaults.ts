@@ -19,11 +19,7 @@ import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { isOwn } from '../values/prefixes.js';
 import type { IngressInstance } from './types.js';
 
-export function reportNewRules(
-  instance: IngressInstance,
-  { nginx = false, canary }: Settings,
-  unread: UnreadRule[],
-): void {
+export function reportNewRules(instance: IngressInstance, { nginx, canary }: Settings, unread: UnreadRule[]): void {
   if (!('upgradeFrom' in instance.extraContext) || wasClosed(instance, nginx)) return;
   const { annotations } = instance.item.metadata;
   const foreign = accessAnnotationKeys(annotations).filter((key) => isNewlyRecognized(key) && isRefused(instance, key));
@@ -45,8 +41,9 @@ function isRefused(instance: IngressInstance, key: string): boolean {
   return !isAcknowledged(key, instance.item.metadata.annotations) && reportForeign(silenced(instance), [key]);
 }
 
-function wasClosed(given: IngressInstance, nginx: boolean): boolean {
+function wasClosed(given: IngressInstance, nginx = false): boolean {
   const known = withOnlyAnnotations(silenced(given), (key) => !isNewlyRecognized(key));
   const instance = { ...withDefaultAnnotations(known, nginx), inherited: undefined };
-  return checkIngressPolicies(silenced(given)) || attempt([], () => readAnnotations(instance, nginx))?.blocked === true;
+  if (checkIngressPolicies(silenced(given))) return true;
+  return attempt([], () => readAnnotations(instance, nginx))?.blocked === true;
 }

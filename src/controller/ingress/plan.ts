@@ -9,9 +9,12 @@ import { objectKey } from '../common/instance.js';
 import type { Metered } from '../common/metering.js';
 import { cookieIdentity } from '../features/affinity/feature.js';
 import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
+import { announceLoginRedirect } from '../features/https/login.js';
 import { publishServices } from '../features/zones/services.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { publishFeatures } from '../policy/from-features.js';
+import { hasLogin } from '../policy/login.js';
+import { mayRedirectBeforeLogin } from './backends/https-redirects.js';
 import { publishCanary } from './canary/canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
@@ -100,6 +103,14 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   if (users) {
     plan.users = users;
     claimUserlist(instance, users, rank);
+  }
+  if (
+    hasLogin(instance, settings, users) &&
+    mayRedirectBeforeLogin(settings) &&
+    plan.backends.some(({ solver }) => !solver)
+  ) {
+    plan.hasLogin = true;
+    announceLoginRedirect(instance);
   }
   const { useRegex, rewriteTarget } = settings;
   for (const { host, routes } of hosts) {

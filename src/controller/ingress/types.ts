@@ -33,6 +33,8 @@ export type IngressPlan = {
   marks?: true;
   /** The Ingress has an access rule. */
   restricted?: true;
+  /** It asks for a password or a login, and no annotation decides about a redirect to HTTPS. */
+  hasLogin?: true;
   /** The name of its affinity cookie. */
   sessionCookie?: string;
   users?: UsersSource;

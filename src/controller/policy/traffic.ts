@@ -16,6 +16,8 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
     access.push(...deniedPathRules(policy.fixedResponses));
     const answersAnyone = !policy.clientCertificates?.length && parents.length === 0;
     actions.unshift(...fixedResponseActions(policy.fixedResponses, answersAnyone));
+    // The rules of parents come before the fixed responses, and the redirect before a login comes before those.
+    if (parents.length > 0) actions.sort((a, b) => Number(b.scheme === 'http') - Number(a.scheme === 'http'));
     actions.push(...upstreamActions(upstream));
     if (policy.isUnrouted && !answersAll(policy))
       actions.push({ description: '404 for a path without a rule', status: 404 });

@@ -10,11 +10,13 @@ import { attempt, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
 import { externalAuthOf } from '../features/external-auth/policy.js';
+import { keepsPlainHttp, SSL_REDIRECT } from '../features/https/login.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import type { AddedBytes } from '../policy/filters.js';
 import { publishFeatures } from '../policy/from-features.js';
+import { hasLogin } from '../policy/login.js';
 import { millisecondsOf } from '../values/durations.js';
 import { headerBytes } from '../values/headers.js';
 import { NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
@@ -34,6 +36,8 @@ export interface RouteAccess {
   /** The users or the keys of its authentication cannot be used. */
   unresolved?: RouteProblem;
   users?: UsersSource | undefined;
+  /** The annotations or the global authentication service ask for a password or a login. */
+  hasLogin?: boolean;
   /** How long the annotations let a server be silent. */
   idleMilliseconds?: number | undefined;
   /** The size of the headers that the annotations add. */
@@ -102,6 +106,7 @@ export function checkRouteAccess(given: Instance, defaults?: DefaultRules): Rout
   return {
     restricts,
     users,
+    hasLogin: hasLogin(instance, settings, users),
     idleMilliseconds,
     addedBytes: { request: headerBytes(settings.requestHeaders), response: headerBytes(settings.responseHeaders) },
     ...(problem && { unresolved: { ...problem, reason: INVALID_AUTH_SECRET } }),
@@ -109,6 +114,7 @@ export function checkRouteAccess(given: Instance, defaults?: DefaultRules): Rout
 }
 
 function optsOutOfDefault({ item }: Instance, key: string): boolean {
+  if (key === SSL_REDIRECT) return keepsPlainHttp({ item });
   return key === VERIFY_CLIENT && item.metadata.annotations?.[key] === 'off';
 }
 

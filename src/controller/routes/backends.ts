@@ -11,6 +11,7 @@ import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, silenced } from '../common/instance.js';
 import type { Filters } from '../features/filter.js';
 import { withRouteCase } from '../features/fixed-responses/denials.js';
+import { reportLoginRedirect } from '../features/https/login.js';
 import { PROXY_HEADERS } from '../features/proxy-headers/feature.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
 import { withHttp1WebSockets } from '../features/upstream/feature.js';
@@ -24,6 +25,7 @@ import { backendCopies, type Copy } from './copies.js';
 import { withFilterBackends } from './filter-backends.js';
 import { forwardingPolicy } from './forwarding.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
+import { withLoginRedirect } from './login-redirects.js';
 import { denyIfTooLarge, hasMissingService, type Translate, writeFittingCopies } from './oversize.js';
 import { warnAboutCredentials, withParentRules } from './parent-rules.js';
 import type { BackendsPlan, RouteBackend } from './types.js';
@@ -44,7 +46,8 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
   const annotated = ({ hasDefaults }: Copy): Annotated =>
     variants.getOrInsertComputed(hasDefaults, () => annotatedOf(instance, plan, hasDefaults));
   const { budget, tryWrite } = backendWriter(instance, printer);
-  const backends = backendsOf(instance, backendCopies(plan), annotated, budget);
+  const backends = backendsOf(instance, plan, backendCopies(plan), annotated, budget);
+  if (backends.some(({ policy }) => policy.loginRedirects)) reportLoginRedirect(instance);
   warnAboutCredentials(instance, backends);
   const written = tryWrite(() => backends);
   if (written && !hasMissingService(instance, plan)) return written;
@@ -53,6 +56,7 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
     const writer = backendWriter(silenced(instance), printer);
     const made = backendsOf(
       silenced(instance),
+      plan,
       planned,
       omitsAnnotations ? () => UNANNOTATED : annotated,
       writer.budget,
@@ -94,6 +98,7 @@ function forwardingOf(instance: Instance, name: string, target: Target, settings
 
 function backendsOf(
   instance: Instance,
+  plan: BackendsPlan,
   copies: RouteBackend[],
   annotated: (copy: Copy) => Annotated,
   budget: ServerBudget,
@@ -121,7 +126,8 @@ function backendsOf(
   const resolve = (named: ServiceRef): ServiceRef | undefined =>
     resolveBackendRef(instance, named, '', []) ?? (isResolved ? named : undefined);
   // The backends of filters come last, and belong to no copy.
-  return withFilterBackends(instance, backends, copies, budget, resolve).map((backend, index) =>
-    withParentRules(instance, backend, copies[index] ?? {}),
-  );
+  return withFilterBackends(instance, backends, copies, budget, resolve).map((backend, index) => {
+    const copy = copies[index];
+    return copy ? withLoginRedirect(instance, plan, withParentRules(instance, backend, copy), copy) : backend;
+  });
 }

@@ -11,27 +11,30 @@ export type Copy = {
   restrictedBy?: string[];
   /** It is on the shared Gateway, and the route gets default access rules there. */
   hasDefaults?: true;
+  /** Its index in `RoutePlan.loginRedirects`, unless that is 0. */
+  redirects?: number;
 };
 
 /** The name of a backend's copy. The plain copy keeps the name. 96 bits keep two lists of parents from sharing a name. */
-export function backendNameFor(name: string, { identity, restrictedBy, hasDefaults }: Copy): string {
+export function backendNameFor(name: string, { identity, restrictedBy, hasDefaults, redirects }: Copy): string {
   const client = identity === undefined ? '' : `:client-${identity}`;
   const parents = restrictedBy === undefined ? '' : `:via-${sha256(restrictedBy.join()).slice(0, 24)}`;
-  return name + client + parents + (hasDefaults ? ':defaults' : '');
+  return name + client + parents + (hasDefaults ? ':defaults' : '') + (redirects ? `:redirects-${redirects}` : '');
 }
 
-export function copyKey({ identity = '', restrictedBy = [], hasDefaults = '' }: Copy): string {
-  return [identity, hasDefaults, ...restrictedBy].join();
+export function copyKey({ identity = '', restrictedBy = [], hasDefaults, redirects = 0 }: Copy): string {
+  return [identity, hasDefaults, redirects, ...restrictedBy].join();
 }
 
 /** The distinct copies that some sites need. */
 export function copiesOf(sites: readonly Copy[]): Copy[] {
   const copies = new Map<string, Copy>();
-  for (const { identity, restrictedBy, hasDefaults } of sites) {
+  for (const { identity, restrictedBy, hasDefaults, redirects } of sites) {
     const copy = {
       ...(identity && { identity }),
       ...(restrictedBy && { restrictedBy }),
       ...(hasDefaults && { hasDefaults }),
+      ...(redirects && { redirects }),
     };
     copies.set(copyKey(copy), copy);
   }

@@ -33,12 +33,15 @@ export function warnAboutCredentials(instance: Instance, backends: Backend[]): v
   }
 }
 
-/** The first rules of a backend. No rule of the route comes before them, so none can answer a request in their place. */
-export function parentLines({ policy, parents = [] }: Backend): SafeText {
+/**
+ * The first rules of a backend. No rule of the route comes before them, so none can answer a request in their place.
+ * @param toHttps The redirect before a login, which leads to the same URL and so to the same rules.
+ */
+export function parentLines({ policy, parents = [] }: Backend, toHttps: SafeText): SafeText {
   // A refused request stays out of the log too.
   const logLevel = policy.isUnlogged ? '  http-request set-log-level debug\n' : '';
   // A raw line could read the password.
   const cleanup = policy.followsPassword && !policy.basicAuth ? `  http-request unset-var(${SAVED_PASSWORD})\n` : '';
   // The templates have printed these lines, so their values are escaped.
-  return text([logLevel + parents.map(({ lines }) => lines).join('') + cleanup]);
+  return text([logLevel + String(toHttps) + parents.map(({ lines }) => lines).join('') + cleanup]);
 }

@@ -8,6 +8,7 @@ import { countThatFit, type Metered } from '../common/metering.js';
 import { attempt, describeProblem, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { claimUserlist } from '../features/basic-auth/userlists.js';
+import { announceLoginRedirect } from '../features/https/login.js';
 import { publishServices } from '../features/zones/services.js';
 import { hasAccessFilter } from '../policy/filter-table.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
@@ -18,6 +19,7 @@ import { failureAnswer } from './grpc.js';
 import { withPrecedence } from './hostname-precedence.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
 import { inListedOrder } from './listener-order.js';
+import { mayNeedLoginRedirects, withLoginRedirects } from './login-redirects.js';
 import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
 import { reportDefaultRules } from './new-defaults.js';
@@ -72,9 +74,13 @@ export function publishRoute(
     isExempt: isExemptSolver,
     hasDefaults: defaults !== undefined,
   });
-  const sites = hostnames ? withPrecedence(ownSites, parents, hostnames) : [];
+  const ranked = hostnames ? withPrecedence(ownSites, parents, hostnames) : [];
+  const hasFilter = listOf(instance.item.spec?.rules).some(hasAccessFilter);
+  const needsRedirects =
+    !blocked && !isExemptSolver && mayNeedLoginRedirects(instance, parents, hasFilter || access.hasLogin === true);
+  const { sites, loginRedirects } = needsRedirects ? withLoginRedirects(instance, parents, ranked) : { sites: ranked };
   warnOfShadowedHostnames(instance, parents, sites);
-  const isRestricted = access.restricts || listOf(instance.item.spec?.rules).some(hasAccessFilter);
+  const isRestricted = access.restricts || hasFilter;
   const excess: RouteProblem[] = [];
   const publishAttached = (): void => {
     for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
@@ -96,6 +102,7 @@ export function publishRoute(
       ...(users && { users }),
       ...(blocked && { blocked }),
       ...(isExemptSolver && { isExemptSolver }),
+      ...(loginRedirects && { loginRedirects }),
     };
     const plan = { rank: routeRank(instance), sites, ...rules, ...optional };
     if (rules.rules.length === 0) return true;
@@ -163,6 +170,7 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Rout
   publishSites(instance, parents, plan, findings);
   publishForwarding(instance, plan);
   publishServices(instance, () => plan.backends.flatMap(({ service }) => service ?? []));
+  if (plan.loginRedirects) announceLoginRedirect(instance);
   if (plan.users) claimUserlist(instance, plan.users, plan.rank);
   const { rank, sites, rules, backends } = plan;
   const names = backends.map(({ name }) => ({ name }));

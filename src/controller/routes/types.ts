@@ -5,6 +5,7 @@ import type { Instance } from '../common/instance.js';
 import type { RouteProblem } from '../common/problems.js';
 import type { UsersSource } from '../features/basic-auth/userlists.js';
 import type { Filters } from '../features/filter.js';
+import type { LoginRedirect } from '../features/https/login.js';
 import type { ParentAccess } from '../gateway/access/types.js';
 import type { ListenerSource } from '../gateway/index/lookup.js';
 import type { Listener, ParentPlan } from '../gateway/types.js';
@@ -27,10 +28,15 @@ export type RoutePlan = {
   users?: UsersSource;
   /** It is an ACME solver that the rules of its parents and the default rules leave out, so it takes only challenges. */
   isExemptSolver?: true;
+  /** Set if it may ask for a password or a login over plain HTTP: the different redirects of its Gateways. `null` turns them off. */
+  loginRedirects?: (LoginRedirect[] | null)[];
 };
 
 /** The part of a plan that the backends need. It has no listeners, so a new one does not run them. */
-export type BackendsPlan = Pick<RoutePlan, 'rank' | 'backends' | 'blocked' | 'users' | 'isExemptSolver'> & {
+export type BackendsPlan = Pick<
+  RoutePlan,
+  'rank' | 'backends' | 'blocked' | 'users' | 'isExemptSolver' | 'loginRedirects'
+> & {
   /** One for each copy of the backends. */
   sites: Copy[];
   /** An expression for a path ignores case. */

@@ -55,6 +55,8 @@ export function answerOf(
   };
   const access = [...(listener?.record.access ?? []), ...rules<AccessRule>((backend) => backend.access)];
   for (const rule of record.access ?? []) if (!access.some(({ type }) => type === rule.type)) access.push(rule);
+  const hasHost = (pattern: string): boolean =>
+    pattern.startsWith('*') ? requests.host.endsWith(pattern.slice(1)) : requests.host === pattern;
   const certificate = router.certificate(requests.entryPoint, requests.host);
   return {
     object: objectOf(kinds, route),
@@ -64,8 +66,10 @@ export function answerOf(
     ...(certificate !== undefined && listener?.record.hasHttp3 === true && { http3: true }),
     access,
     actions: rules<Action>(({ actions = [] }) =>
-      actions.flatMap(({ skipsDefaultRoute, ...action }) =>
-        skipsDefaultRoute === true && record.pathType === 'default' ? [] : [action],
+      actions.flatMap(({ skipsDefaultRoute, requestHosts, ...action }) =>
+        (skipsDefaultRoute === true && record.pathType === 'default') || requestHosts?.some(hasHost) === false
+          ? []
+          : [action],
       ),
     ).filter(({ path }) => path === undefined || router.coversPath(requests, { ...requests, ...exactly(path) })),
     backends,

@@ -90,8 +90,14 @@ export interface BackendRecord {
   readonly service?: string;
   /** `hosts` restricts a rule to the routes with these hosts. */
   readonly access?: readonly (AccessRule & { readonly hosts?: readonly string[] })[];
-  /** With `skipsDefaultRoute`, an action applies only to the routes of the other path types. */
-  readonly actions?: readonly (Action & { readonly skipsDefaultRoute?: boolean })[];
+  /**
+   * With `skipsDefaultRoute`, an action applies only to the routes of the other path types. `requestHosts` restricts it to
+   * the requests for these hosts, in which `*` is any number of labels.
+   */
+  readonly actions?: readonly (Action & {
+    readonly skipsDefaultRoute?: boolean;
+    readonly requestHosts?: readonly string[];
+  })[];
   /** It answers CORS preflights, also those that no route matches and that ask about the method of one of its routes. */
   readonly answersPreflights?: boolean;
   readonly failure?: Failure;
@@ -245,6 +251,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
         'hasOtherReadings?': flag,
         'except?': text,
         'skipsDefaultRoute?': flag,
+        'requestHosts?': [text],
         'isPublic?': flag,
       },
     ],

@@ -6,13 +6,16 @@ import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { isNginxTrue, parseBoolean } from '../../values/basic.js';
 import type { MigratedIngress } from '../../values/migration.js';
 import type { Feature } from '../feature.js';
+import { loginRedirectActions } from './login.js';
 
 const ANNOTATIONS = {
   sslRedirect: {
     name: 'ssl-redirect',
     parse: parseBoolean,
     expected: '"true" or "false"',
-    description: 'Redirects HTTP requests to HTTPS with a 308, except those below `/.well-known/acme-challenge/`.',
+    description:
+      'Redirects HTTP requests to HTTPS with a 308, except those below `/.well-known/acme-challenge/`. ' +
+      '`"false"` also turns off the [redirect before a password or login](access.md#https-before-a-login), and routes, Gateways and ListenerSets can have that value.',
     example: 'true',
     nginx: {
       names: ['ssl-redirect'],
@@ -92,6 +95,20 @@ export const HTTPS = {
     const hosts = Array.isArray(https.redirect) ? https.redirect : undefined;
     return [...(https.acmeOnly ? [ONLY_CHALLENGES] : []), ...(https.redirect ? [{ ...HTTPS_REDIRECT, hosts }] : [])];
   },
+} satisfies Feature;
+
+/** A route that has parents with access rules also writes it before those (routes/parent-rules.ts). */
+export const LOGIN_REDIRECT = {
+  reason: 'https-redirect',
+  rules: ({ loginRedirects: redirects, usesForwardedHost }) =>
+    redirects && [
+      {
+        snippet: 'backend-login-redirect',
+        args: { redirects, usesForwardedHost },
+        isSeparate: redirects.some(({ hosts }) => hosts),
+      },
+    ],
+  actions: ({ loginRedirects }) => loginRedirectActions(loginRedirects),
 } satisfies Feature;
 
 export function httpsOf(

@@ -7,6 +7,7 @@ import { type Instance, rejectAccessRule, warn } from '../../common/instance.js'
 import { attempt, type RouteProblem } from '../../common/problems.js';
 import { checkUsers, claimUserlist } from '../../features/basic-auth/userlists.js';
 import { externalAuthOf } from '../../features/external-auth/policy.js';
+import { announceLoginRedirect, keepsPlainHttp, SSL_REDIRECT } from '../../features/https/login.js';
 import { checkListenerPolicies } from '../../foreign-policies/check.js';
 import { checkAnnotations } from '../annotations.js';
 import { isStream } from '../listeners/protocols.js';
@@ -56,7 +57,8 @@ export function checkListenerAccess(
   listeners: ListenerSpec[],
 ): ListenerAccess {
   const kind = parentKindOf(instance);
-  const isEnforced = (key: string): boolean => isParentAnnotation(key) || EXEMPTION_KEYS.includes(key);
+  const isEnforced = (key: string): boolean =>
+    isParentAnnotation(key) || EXEMPTION_KEYS.includes(key) || (key === SSL_REDIRECT && keepsPlainHttp(instance));
   const unsupported = checkAnnotations(instance, kind, consequence, isEnforced);
   const policies = checkListenerPolicies(instance, kind, consequence);
   for (const listener of listeners) {
@@ -80,7 +82,9 @@ export function checkListenerAccess(
   for (const listener of listeners) {
     if (authenticates && isStream(listener)) listener.rejected ??= CANNOT_AUTHENTICATE;
   }
-  return { access: { parent: parentTitleOf(instance), exempt }, authenticates };
+  const hasLogin = Boolean(settings.authSecret ?? settings.authUrl) && !keepsPlainHttp(instance);
+  if (hasLogin) announceLoginRedirect(instance);
+  return { access: { parent: parentTitleOf(instance), exempt, ...(hasLogin && { hasLogin }) }, authenticates };
 }
 
 /** Denies each invalid value. */

@@ -6,6 +6,7 @@ import { type Instance, rejectAccessRule, silenced } from '../../common/instance
 import type { Userlist } from '../../features/basic-auth/model.js';
 import { checkUsers, ownUserlist } from '../../features/basic-auth/userlists.js';
 import { tlsBackendOf } from '../../features/external-auth/request.js';
+import { asksForLogin, keepsPlainHttp } from '../../features/https/login.js';
 import { addToPolicy } from '../../policy/from-features.js';
 import { PARENT_FEATURES, parentKindOf, parentRank, parentSettings, parentTitleOf } from './annotations.js';
 
@@ -45,6 +46,7 @@ export function publishParentRules(instance: Instance, { ifFits, print }: Printe
     ...(sourceRanges && { sourceRanges }),
     ...(failure && { failure: { ...failure, cause: `${parent}: ${failure.cause}`, fix: 'see its Events' } }),
     ...(credential && { credential }),
+    ...(asksForLogin(policy) && !keepsPlainHttp(instance) && { hasLogin: true }),
   });
   if (tlsBackend) instance.shared.publish('tls-backend', parent, tlsBackend);
 }

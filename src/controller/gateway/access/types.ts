@@ -11,6 +11,8 @@ export type ParentAccess = {
   /** Such as "Gateway infra/internal". */
   parent: string;
   exempt: Exemptions;
+  /** It asks for a password or a login, and has not turned off the redirect to HTTPS. */
+  hasLogin?: true;
 };
 
 declare module '../../common/cells.js' {

@@ -9,6 +9,7 @@ import { emptyUpstream } from '../../backend/upstream.js';
 import { backendWriter, type Printer } from '../../backend/writer.js';
 import { type Instance, silenced } from '../../common/instance.js';
 import { errorPagesBackend } from '../../features/error-pages/feature.js';
+import { reportLoginRedirect } from '../../features/https/login.js';
 import type { Redirect } from '../../features/redirects/model.js';
 import { usesCaptures } from '../../features/rewrites/policy.js';
 import { isRedirectTarget } from '../../features/rewrites/rewrite-target.js';
@@ -22,7 +23,7 @@ import { clientAuthRules } from '../tls/client-auth.js';
 import { defaultBackendOf, upstreamOrDefault } from './default-backend.js';
 import { errorPagesUpstream } from './error-pages.js';
 import { hostRedirects } from '../hosts/aliases.js';
-import { httpsRedirects } from './https-redirects.js';
+import { httpsRedirects, loginRedirectOf } from './https-redirects.js';
 import { DEFAULT_LOCATION } from './implicit-default.js';
 import { withMessageRules } from './messages.js';
 import { writeReduced } from './oversize.js';
@@ -92,6 +93,8 @@ function draftsOf(
   if (plan.backends.length === 0) return [];
   if (plan.blocked) annotated.blocked = true;
   const toHttps = httpsRedirects(instance, plan, annotated);
+  const loginRedirect = plan.hasLogin && loginRedirectOf(instance, plan, toHttps);
+  if (loginRedirect) reportLoginRedirect(instance);
   const clientAuth = clientAuthRules(instance, annotated);
   const withCanary = hasCanary(instance, plan);
   const withinLimit = canaryLimit(instance);
@@ -103,7 +106,7 @@ function draftsOf(
     if (plan.implicitFallback && index === plan.fallback) {
       const upstream = emptyUpstream(targetOf(instance, ref));
       const routes = isRedirectTarget(annotated.rewriteTarget ?? '') ? [DEFAULT_LOCATION] : [];
-      return { name, settings: annotated, solver, upstream, canaries: [], routes, clientAuth, toHttps };
+      return { name, settings: annotated, solver, upstream, canaries: [], routes, clientAuth, toHttps, loginRedirect };
     }
     const { settings, followedCookie }: Pick<BackendDraft, 'settings' | 'followedCookie'> = solver
       ? { settings: {} }
@@ -113,7 +116,7 @@ function draftsOf(
     const canaries = withCanary ? withinLimit(ref, canariesOf(budget.reader(), plan, ref, candidates, settings)) : [];
     const routes = usesCaptures(settings) ? candidates : [];
     for (const one of [{ upstream }, marker, ...canaries]) if (one) budget.add(one.upstream);
-    const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps, errorPages };
+    const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps, loginRedirect, errorPages };
     return { name, settings, solver, upstream, marker, followedCookie, canaries, routes, ...rules };
   });
 }

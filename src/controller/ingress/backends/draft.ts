@@ -3,6 +3,7 @@ import type { Upstream } from '../../backend/model.js';
 import type { CookieIdentity } from '../../features/affinity/feature.js';
 import type { ClientCertificateRule } from '../../features/client-certificates/feature.js';
 import type { FallbackMarker } from '../../features/default-backend/feature.js';
+import type { LoginRedirect } from '../../features/https/login.js';
 import type { ServedCanary } from '../canary/types.js';
 import type { RoutePattern } from '../paths/route-patterns.js';
 
@@ -21,4 +22,5 @@ export interface BackendDraft {
   clientAuth: ClientCertificateRule[];
   routes: RoutePattern[];
   toHttps: true | string[];
+  loginRedirect?: LoginRedirect | undefined;
 }

@@ -1,6 +1,11 @@
+import { unique } from 'rendergate';
 import type { Settings } from '../../annotations/table.js';
-import { wildcardOf } from '../../common/hostnames.js';
+import { listOf } from '../../common/fields.js';
+import { includesHost, isHost, wildcardOf } from '../../common/hostnames.js';
 import { SAME_IN_NGINX, warn } from '../../common/instance.js';
+import type { LoginRedirect } from '../../features/https/login.js';
+import { listenerCertificates } from '../../features/shared-gateway/cells.js';
+import { defaultCandidate } from '../tls/choice.js';
 import { CERTIFICATE_CELLS } from '../tls/crt-list.js';
 import type { IngressInstance, IngressPlan } from '../types.js';
 
@@ -35,4 +40,47 @@ export function httpsRedirects(
     warn(instance, 'HostNotRedirected', `${message}; list it in a tls entry`);
   }
   return sslRedirect === true || (secured.length > 0 && secured.length === plan.hosts.length) || secured;
+}
+
+/** Whether nothing but a password or login decides about a redirect. */
+export function mayRedirectBeforeLogin({ sslRedirect, forceSslRedirect }: Settings): boolean {
+  // Under the name of ingress-nginx, "true" is parsed as a text, and leaves out some hosts that have HTTPS.
+  return !forceSslRedirect && typeof sslRedirect !== 'boolean';
+}
+
+/**
+ * For an Ingress with a password or login: the redirect for its hosts that have HTTPS, with whichever certificate.
+ * @param toHttps The result of `httpsRedirects`, whose hosts need no second redirect.
+ */
+export function loginRedirectOf(
+  instance: IngressInstance,
+  plan: IngressPlan,
+  toHttps: true | string[],
+): LoginRedirect | undefined {
+  if (toHttps === true) return undefined;
+  // A load balancer has the certificates.
+  if (listOf(instance.extraContext.bind?.offloaded).length > 0) return {};
+  const redirected = new Set(toHttps);
+  const names = [
+    ...plan.hosts.map(({ host }) => host).filter((host) => !redirected.has(host)),
+    ...(plan.aliases ?? []).filter(({ host, redirect }) => !redirect && !redirected.has(host)).map(({ name }) => name),
+  ];
+  const ofDefault = defaultCandidate(instance)?.names ?? new Set<string>();
+  const hasCertificate = (name: string): boolean =>
+    ofDefault.has(name) ||
+    CERTIFICATE_CELLS.some((cell) => instance.shared.select('routing', cell, name)) ||
+    listenerCertificates(instance, name) !== undefined;
+  const hasHttps = (name: string): boolean =>
+    name !== '*' && (hasCertificate(name) || hasCertificate(wildcardOf(name)));
+  const plain = names.filter((name) => !hasHttps(name));
+  if (plain.length === 0) return names.length > 0 ? {} : undefined;
+
+  // A wildcard, or a rule without a host, can have certificates for some of its names.
+  const wildcards = plain.filter((name) => name.startsWith('*'));
+  const below = [...plan.certificates.flatMap(({ hosts }) => hosts), ...ofDefault].filter(
+    (name) =>
+      isHost(name) && !redirected.has(name) && wildcards.some((one) => includesHost(one, name)) && hasHttps(name),
+  );
+  const hosts = unique([...names.filter(hasHttps), ...below]);
+  return hosts.length > 0 ? { hosts } : undefined;
 }

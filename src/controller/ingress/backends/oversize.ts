@@ -60,7 +60,9 @@ function withOwnHosts({ fallback, hosts }: IngressPlan, draft: BackendDraft, ind
   const clientAuth = draft.clientAuth
     .filter(({ site }) => site === undefined || !unreachable.has(site))
     .map((rule) => ({ ...rule, hosts: rule.hosts.filter((host) => host.startsWith('*') || !unreachable.has(host)) }));
-  return { ...draft, toHttps, clientAuth };
+  const secured = draft.loginRedirect?.hosts?.filter((host) => host.startsWith('*') || !unreachable.has(host));
+  const loginRedirect = secured ? (secured.length > 0 ? { hosts: secured } : undefined) : draft.loginRedirect;
+  return { ...draft, toHttps, loginRedirect, clientAuth };
 }
 
 function withoutCanaries(instance: IngressInstance, draft: BackendDraft): BackendDraft {
@@ -76,9 +78,13 @@ function withoutCanaries(instance: IngressInstance, draft: BackendDraft): Backen
 
 function redirectingAll(instance: IngressInstance, drafts: BackendDraft[]): BackendDraft[] {
   const listsHosts = ({ toHttps }: BackendDraft): boolean => toHttps !== true && toHttps.length > 0;
-  if (!drafts.some(listsHosts)) return drafts;
+  if (!drafts.some((draft) => listsHosts(draft) || draft.loginRedirect?.hosts)) return drafts;
   warn(instance, 'LimitExceeded', 'too many hosts to list, so those without a certificate are redirected to HTTPS too');
-  return drafts.map((draft) => (listsHosts(draft) ? { ...draft, toHttps: true } : draft));
+  return drafts.map((draft) =>
+    listsHosts(draft)
+      ? { ...draft, toHttps: true, loginRedirect: undefined }
+      : { ...draft, loginRedirect: draft.loginRedirect && {} },
+  );
 }
 
 function rejectSourceRanges(instance: IngressInstance, settings: Settings): void {

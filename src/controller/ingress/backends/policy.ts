@@ -31,6 +31,7 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft): Policy
     balance,
     timeouts: { ...timeouts, server: timeouts.server ?? idle, tunnel: idle },
     https: httpsOf(instance, draft),
+    loginRedirects: draft.loginRedirect && [draft.loginRedirect],
     clientCertificates: clientAuth.length > 0 ? clientAuth : undefined,
     fallback: fallbackOf(instance, draft),
     errorPages: errorPagesOf(instance, draft),

@@ -95,7 +95,7 @@ backends:
   kind: haproxy
   templateFile: proxy/backends.eta
   consumes: [routing]
-  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones]
+  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones, shared-tls]
   effects: [backendPlan, recordEvent, declareTraffic]
 passthrough:
   sources: [ingresses]
