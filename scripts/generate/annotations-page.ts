@@ -27,10 +27,9 @@ A timeout, interval, tolerance or slow start can have several units, as in \`1m3
 
 An invalid value is denied. The denial lists the object's other invalid values too, each with its fix.
 An unknown annotation with the prefix \`${PREFIX}\` is denied. A stored object that has one is served without it, and can still be edited.
-If the name resembles an access rule, that object answers 403 instead.
-If it resembles an access rule, such as \`whitelist-source-range\` or \`auth-uri\`, a change that adds it or edits its value is denied, with the right name.
-An Ingress that is stored with it is served without the rule, and is a problem in \`rendergate status\`.
-The same goes for an annotation among the labels, or under a mistyped prefix such as \`rendergate.io/\`. One on a Service or an IngressClass gets a warning.
+If the name resembles an access rule, such as \`whitelist-source-range\` or \`auth-uri\`, that object answers 403 instead.
+So does one with an access rule among its labels, or under a mistyped prefix such as \`rendergate.io/\`.
+An IngressClass is denied for any annotation with the prefix that has no effect there. One on a Service gets a warning.
 For the annotations of other controllers, see [ingress-nginx compatibility](ingress-nginx.md).
 
 ${ANNOTATION_ROWS.map(section).join('\n')}`;

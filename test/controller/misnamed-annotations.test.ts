@@ -57,25 +57,19 @@ describe.each([
     own('cors-allow-origins'),
     own('allow-source-ranges', ''),
     { ...own('allow-source-ranges'), ...own('allow-source-range') },
-  ])('is not seen in %j, which gets a warning', async (annotations) => {
-    const { allowed, warnings } = await cluster.review(annotated(annotations));
-    expect(allowed).toBe(true);
-    expect(warnings.join(' ')).toMatch(/is ignored|has no effect/);
+  ])('is not seen in %j, which is denied as unknown', async (annotations) => {
+    const { allowed, message } = await cluster.review(annotated(annotations));
+    expect([allowed, message]).toEqual([false, expect.stringContaining('this annotation does not exist')]);
+    await whileStored(cluster, [annotated(annotations)], async () => expect(await statusProblems()).toEqual([]));
   });
 
-  it('changes no output when it is stored, blocks no other edit, and is a problem in status', async () => {
+  it('closes the object when it is stored, blocks no other edit, and is a problem in status', async () => {
     await whileStored(cluster, [annotated({})], async () => {
-      const files = await cluster.files();
       expect(await statusProblems()).toEqual([]);
       const misnamed = own('allow-source-ranges');
       await cluster.store(annotated(misnamed));
-      expect(await cluster.files()).toEqual(files);
       expect(await statusProblems()).toMatchObject([
-        {
-          subject: `${kind} shop/web`,
-          cause: expect.stringMatching(/allow-source-ranges.*requests pass without this check/),
-          fix: 'rename it to rendergate.dev/allow-source-range',
-        },
+        { type: 'failing', subject: `${kind} shop/web`, cause: expect.stringContaining('403') },
       ]);
       expect((await cluster.review(annotated({ ...misnamed, ...own('timeout-server', '5s') }))).allowed).toBe(true);
       expect((await cluster.review(annotated(own('allow-source-ranges', '10.0.0.0/8')))).allowed).toBe(false);

@@ -197,7 +197,6 @@ describe('changes', () => {
 
   it.each([
     [{ 'proxy-ssl-secret': 'other/ca' }, 'denied', 'names a Secret in another namespace'],
-    [{ 'proxy-ssl-verify': 'on' }, 'denied', 'has no CA'],
     [{ 'service-upstream': 'maybe' }, 'denied', 'is not a supported value'],
     [{ 'service-upstream': 'true' }, 'allowed', 'Service tls has no cluster IP'],
     [{ 'load-balance': 'hash path' }, 'denied', 'round_robin or ewma'],

@@ -33,6 +33,8 @@ export class Network {
   readonly frontProxy: string;
   /** A client that no list names. */
   readonly stranger: string;
+  /** A client that only the operator's default deny list names. */
+  readonly outcast: string;
   /** The Pod that answers at each address. */
   readonly #pods = new Map<string, Pod>();
   /** Pods that have left their Service and still answer, oldest first. */
@@ -54,6 +56,7 @@ export class Network {
     this.excludedClient = `${prefix}.0.3`;
     this.frontProxy = `${prefix}.0.4`;
     this.stranger = `${prefix}.0.5`;
+    this.outcast = `${prefix}.0.6`;
     this.#servers = [lock];
   }
 

@@ -92,9 +92,7 @@ beforeAll(async () => {
   expect(report.stdout).not.toContain('without an equivalent');
 
   const printed = /^Chart values .*\n((?: {2}.*\n)+)/m.exec(report.stdout)?.[1] ?? '';
-  expect(parse(printed).sharedGateway.annotations).toEqual({
-    'rendergate.dev/allow-source-range': '127.0.0.1,192.0.2.0/24',
-  });
+  expect(parse(printed).sharedGateway).toBeUndefined();
   const extraContext = {
     bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
     status: { bind: `127.0.0.1:${status}` },

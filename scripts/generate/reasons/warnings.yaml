@@ -394,7 +394,7 @@ Annotations and fields:
     meaning: A filter has text such as `$2` or `$host`. Gateway API has no groups or variables, so it is sent as it is written.
     fix: Use `ReplacePrefixMatch`, or the annotation `path-rewrite`, `request-headers` or `response-headers`.
   UnknownAnnotation:
-    meaning: An annotation has the prefix `rendergate.dev/` and an unknown name.
+    meaning: A stored object has an annotation with the prefix `rendergate.dev/` and an unknown name. A new one is denied.
     fix: Use a name from [Annotations](annotations.md).
   ForeignAnnotation:
     meaning: An annotation of another controller is ignored.

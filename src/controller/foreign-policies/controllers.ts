@@ -1,5 +1,4 @@
 // The annotations of other controllers, and which of them restrict access.
-import { NGINX_PREFIX } from '../values/prefixes.js';
 
 export interface ForeignRule {
   feature: string;
@@ -25,7 +24,7 @@ const FALSE = /^false$/i;
 
 /** The first one with the prefix of a key applies. */
 export const CONTROLLERS: Record<string, Controller> = {
-  'ingress-nginx': { prefixes: [NGINX_PREFIX] },
+  'ingress-nginx': { prefixes: ['nginx.ingress.kubernetes.io/'] },
   'NGINX Ingress Controller': {
     prefixes: ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/', 'appprotectdos.f5.com/'],
   },

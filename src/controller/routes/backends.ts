@@ -47,7 +47,8 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
     variants.getOrInsertComputed(hasDefaults, () => annotatedOf(instance, plan, hasDefaults));
   const { budget, tryWrite } = backendWriter(instance, printer);
   const backends = backendsOf(instance, plan, backendCopies(plan), annotated, budget);
-  if (backends.some(({ policy }) => policy.loginRedirects)) reportLoginRedirect(instance);
+  if (backends.some(({ policy }) => policy.loginRedirects))
+    reportLoginRedirect(instance, isGrpcRoute(instance.renderSubject));
   warnAboutCredentials(instance, backends);
   const written = tryWrite(() => backends);
   if (written && !hasMissingService(instance, plan)) return written;

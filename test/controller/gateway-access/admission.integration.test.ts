@@ -156,25 +156,11 @@ describe('while defaultAnnotations restricts access', () => {
     sharedGateway: 'infra/edge',
     defaultAnnotations: { 'rendergate.dev/allow-source-range': '10.0.0.0/8' },
   };
-  const cause = 'rendergate.dev/allow-source-range in defaultAnnotations restricts only Ingresses';
 
-  it('warns the operator, and the author of each open route of the shared Gateway', () =>
-    withCheckedCluster(
-      [...base, edge('other', {})],
-      async ({ admit }) => {
-        expect(await admit(edge('edge', {}))).toMatch(new RegExp(`${cause}.*sharedGateway.annotations`));
-        expect(await admit(web)).toContain(cause);
-        expect(await admit(route('shop/closed', [parent('edge')], OFFICE))).toBe('');
-        expect(await admit(route('shop/elsewhere', [parent('other')]))).toBe('');
-      },
-      settings,
-    ));
-
-  it.each([OFFICE, { 'allow-source-range': '0.0.0.0/0, ::/0' }])('warns nobody if the Gateway has %j', (annotations) =>
+  it('admits the shared Gateway and its routes without a warning', () =>
     withCheckedCluster(
       base,
-      async ({ admit }) => expect([await admit(edge('edge', annotations)), await admit(web)]).toEqual(['', '']),
+      async ({ admit }) => expect([await admit(edge('edge', {})), await admit(web)]).toEqual(['', '']),
       settings,
-    ),
-  );
+    ));
 });

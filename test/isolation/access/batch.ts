@@ -135,7 +135,7 @@ export class Batch {
     const { installation, network } = this;
     const settings = this.#trials[0]?.state.settings as Settings;
     const { hasOwnership, hasGlobalAuth, hasTrustedProxy, hasHttp3, hasZones, hasOffloadedPort } = settings;
-    const { ownsLimits, hasSharedGateway, others } = settings;
+    const { ownsLimits, hasSharedGateway, defaultDenyList, others } = settings;
     this.#authUrl = await this.#startAuthService();
     const grants = Object.fromEntries(this.#trials.flatMap(({ state }) => grantsOf(state)));
     const origin = `http://127.0.0.1:${(this.provider.address() as AddressInfo).port}`;
@@ -152,6 +152,7 @@ export class Batch {
       ...(hasOffloadedPort && { bind: { offloaded: [`${network.proxy}:8480`] } }),
       ...(ownsLimits && { sharedLimits: { port: 8446, timeoutMs: 500 } }),
       ...(hasSharedGateway && SHARED_GATEWAY_SETTING),
+      ...(defaultDenyList !== undefined && { defaultAnnotations: { [defaultDenyList]: network.outcast } }),
       requiredProtection: PROTECTION,
       jwtProviders: Object.fromEntries(providers),
       configBackend: true,

@@ -9,7 +9,13 @@ import { BLOCK } from './history.js';
 import { makeAccessKeys } from './keys.js';
 import { variantOf } from './settings.js';
 import { CHANGES_ADMITTED, EXPOSURES_DENIED } from './protection.js';
-import { JUDGED_BEHIND_PARENT, JUDGED_ON_SHARED_GATEWAY, JUDGED_OVER_HTTP3 } from './trial.js';
+import {
+  JUDGED_BEHIND_PARENT,
+  JUDGED_ON_SHARED_GATEWAY,
+  JUDGED_OVER_HTTP3,
+  REDIRECTED_BEFORE_LOGIN,
+  REFUSED_BY_DEFAULT,
+} from './trial.js';
 
 /** In a campaign of this length, every pair of features has to serve requests on one host. */
 const LONG_CAMPAIGN = 2_000;
@@ -39,6 +45,8 @@ export async function runAccessCampaign(options: AccessOptions): Promise<Tally> 
   if (canTestHttp3() && tally.count(JUDGED_OVER_HTTP3) === 0) gaps.push('HTTP/3');
   if (tally.count(JUDGED_ON_SHARED_GATEWAY) === 0) gaps.push('the shared Gateway');
   if (tally.count(JUDGED_BEHIND_PARENT) === 0) gaps.push("a parent's rule");
+  if (tally.count(REFUSED_BY_DEFAULT) === 0) gaps.push('a default rule');
+  if (tally.count(REDIRECTED_BEFORE_LOGIN) === 0) gaps.push('a redirect before a login');
   if (tally.count(EXPOSURES_DENIED) === 0 || tally.count(CHANGES_ADMITTED) === 0) gaps.push('required protection');
   if (gaps.length > 0) {
     tally.add('violations');

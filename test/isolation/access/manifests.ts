@@ -38,6 +38,13 @@ export const COMPATIBLE_CLASS = 'nginx';
 const GATEWAY = 'edge';
 const SHARED_SET = 'shared';
 const FROM_ALL = { namespaces: { from: 'All' } };
+const UNREAD_RULES = [
+  'haproxy.org/allow-list',
+  'konghq.com/plugins',
+  'k8s.apisix.apache.org/allowlist-source-range',
+  'alb.ingress.kubernetes.io/inbound-cidrs',
+  'rendergate.dev/allowed-networks',
+];
 /** Of the password `password`. */
 const HASH = '$1$abcdefgh$G//4keteveJp0qb8z2DxG/';
 
@@ -210,7 +217,7 @@ export function routeObjects(state: State, route: Route, fixtures: Fixtures): ob
   if (needsOptOut(state, route)) own.push('enable-global-auth');
   const annotations = annotationsOf(state, route, fixtures, withJwtFlaw(route, own));
   if (route.flaw === 'invalid range') annotations['rendergate.dev/allow-source-range'] = 'the office';
-  if (route.flaw === 'foreign annotation') annotations['haproxy.org/allow-list'] = '192.0.2.0/24';
+  if (route.flaw === 'foreign annotation') annotations[new Random(route.variant).pick(UNREAD_RULES)] = '192.0.2.0/24';
   if (!isIngress(route)) return gatewayRoute(state, route, annotations, fixtures);
   const main = ingressObject(state, route, 'app', annotations);
   if (!has(route, 'canary')) return [main];

@@ -2,6 +2,7 @@
 import type { Random } from '../../fuzz/random.js';
 import type { Header, Message } from './connection.js';
 import { FORGED } from './headers.js';
+import { needsHttps } from './operator.js';
 import { parentLacks, withParentCredentials } from './parents.js';
 import { type Client, type Peer, PREFLIGHT, verifiersOf } from './rules.js';
 import { kindAt } from './sharing.js';
@@ -112,6 +113,7 @@ export class Requests {
       route.flaw?.startsWith('JWT') && { user: undefined, jwt: { signer: PROVIDER } },
       route.flaw === 'JWT and a password' && { user: USERS[this.state.tenants[route.tenant].user], jwt: undefined },
       ...parentLacks(this.state, route, client, this.#hostAt(route, client.entry)),
+      needsHttps(this.state, route, client, this.#hostAt(route, client.entry)) && { isUnencrypted: true },
       certificate && { certificate: { ...certificate, ca: other(certificate.ca) } },
       certificate && { certificate: undefined, ...(isIngress(route) && { entry }) },
       certificate && has(route, 'auth-tls-match-cn') && { certificate: { ...certificate, name: 'guest' } },
@@ -119,6 +121,12 @@ export class Requests {
     const requests = lacks.flatMap((lack) =>
       lack ? this.#request(route, { ...client, ...lack }, `${ownPath(route)}/x`) : [],
     );
+    if (this.state.settings.defaultDenyList !== undefined) {
+      // It has every credential. Without a list of its own, a route has no other reason to refuse it.
+      const isOnSharedPort = typeof client.entry === 'string' || this.#sharedHostOf(route) === undefined;
+      const permitted = isOnSharedPort ? client : { ...client, entry: 'http' as const, certificate: undefined };
+      requests.push(this.#request(route, { ...permitted, isProxied: false, isOutcast: true }, `${ownPath(route)}/x`));
+    }
     const hasSnippet = route.isCompatible && this.state.routes.some((one) => has(one, 'server-snippet'));
     if (hasSnippet || has(route, 'deny-paths', 'fixed-responses'))
       requests.push(this.#request(route, client, this.#spell(SECRET_PATH)));
@@ -265,6 +273,7 @@ export class Requests {
           ['X-Internal', ''],
         ]),
       );
+    if (client.isUnencrypted !== true) headers.push(['Sec-Fetch-Site', 'none']);
     if (hasToken) headers.push(['X-Token', 'valid']);
     if (has(route, 'canary') && random.chance(50))
       headers.push(['X-Canary', random.pick(['always', 'beta', 'beta-1'])]);

@@ -32,6 +32,8 @@ export interface Peer {
   readonly isProxied?: boolean;
   /** It comes from a third address, which no list names. Only protection.ts judges its requests. */
   readonly isStranger?: boolean;
+  /** It comes from the address in the operator's default deny list. Only operator.ts judges its requests. */
+  readonly isOutcast?: boolean;
 }
 
 export interface Client extends Peer {
@@ -45,6 +47,8 @@ export interface Client extends Peer {
   readonly preflight?: readonly (typeof PREFLIGHT)[number][];
   /** One copy of its header X-Internal has a value. */
   readonly isInternal?: boolean;
+  /** It has followed an http:// link. Other clients without TLS look like a browser behind a load balancer that ends it. */
+  readonly isUnencrypted?: boolean;
 }
 
 /** A request, with the path that the client sent and the one that the Pod got. */

@@ -15,11 +15,14 @@ export interface Settings {
   readonly ownsLimits: boolean;
   /** The routes for HTTP also attach to a Gateway on the ports of the Ingresses. */
   readonly hasSharedGateway: boolean;
+  /** The key of a deny list in `defaultAnnotations`. It is always set with the shared Gateway. */
+  readonly defaultDenyList: string | undefined;
   /** Entries of `extraContext` that make no difference to the model. */
   readonly others: Readonly<Record<string, unknown>>;
 }
 
 const SEEDS_OF_TWO_VARIANTS = 112;
+const DENY_LISTS = ['nginx.ingress.kubernetes.io/denylist-source-range', 'rendergate.dev/deny-source-range'];
 const OTHERS = {
   backendProfiles: false,
   compression: { enabled: true },
@@ -41,7 +44,7 @@ export function variantOf(seed: number): number {
 export function settingsOf(seed: number): Settings {
   const random = new Random(1 + Math.floor(variantOf(seed) / 2));
   const isOn = (): boolean => random.int(2) === seed % 2;
-  return {
+  const settings = {
     hasOwnership: isOn(),
     hasGlobalAuth: isOn(),
     hasTrustedProxy: isOn(),
@@ -52,4 +55,6 @@ export function settingsOf(seed: number): Settings {
     ownsLimits: isOn(),
     hasSharedGateway: isOn(),
   };
+  const name = DENY_LISTS[Math.floor(variantOf(seed) / 2) % DENY_LISTS.length];
+  return { ...settings, defaultDenyList: settings.hasSharedGateway || random.chance(50) ? name : undefined };
 }

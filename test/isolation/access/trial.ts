@@ -14,12 +14,13 @@ import { QuicConnection } from './quic-connection.js';
 import type { AccessKeys, Identity } from './keys.js';
 import { type Fixtures, manifestsOf, routeObjects } from './manifests.js';
 import type { Arrival, Observer, Pods } from './pods.js';
+import { defaultExclusion, needsHttps } from './operator.js';
 import { layersAt, parentExclusion } from './parents.js';
 import { CHANGES_ADMITTED, ExposureCheck, EXPOSURES_DENIED, type Tester } from './protection.js';
 import { forwardedFor } from './proxy-chains.js';
 import { type Request, Requests } from './requests.js';
 import { exclusion, misrouting, mustServe, trespass } from './rules.js';
-import { intrusion } from './sharing.js';
+import { intrusion, kindAt } from './sharing.js';
 import {
   has,
   hostOf,
@@ -38,6 +39,9 @@ import { encode } from './tokens.js';
 
 export const JUDGED_OVER_HTTP3 = 'HTTP/3 requests judged at Pods';
 export const JUDGED_ON_SHARED_GATEWAY = 'requests of the shared Gateway judged at Pods';
+
+export const REFUSED_BY_DEFAULT = 'requests for routes of the shared Gateway that a default rule refused';
+export const REDIRECTED_BEFORE_LOGIN = 'requests that were redirected before a login';
 
 export const JUDGED_BEHIND_PARENT = "requests behind a parent's rule judged at Pods";
 
@@ -298,6 +302,9 @@ export class Trial {
       tally.add(`requests on ${kind} connections that were held across a change`);
     }
     const reply = await held.connection.send(request);
+    if (request.client.isUnencrypted === true && reply.status === 308) tally.add(REDIRECTED_BEFORE_LOGIN);
+    const isForRoute = typeof request.client.entry === 'string' && kindAt(this.state, request.host) === 'Gateway';
+    if (request.client.isOutcast === true && isForRoute && reply.status === 403) tally.add(REFUSED_BY_DEFAULT);
     const origin = `${request.client.entry} ${request.servername}`;
     if (reply.altSvc?.startsWith('h3=')) this.#offers.add(origin);
     else if (reply.status === 0 || reply.status === 421) this.#offers.delete(origin);
@@ -309,9 +316,9 @@ export class Trial {
     const { entry, address, certificate, isProxied } = client;
     const isHttp3 = this.#usesHttp3(client, servername);
     const identity = JSON.stringify([entry, certificate, ...(isHttp3 ? ['QUIC'] : [])]);
-    const direct = client.isStranger === true ? network.stranger : this.#fixtures.clients[address];
+    const sender = client.isOutcast === true ? 'outcast' : client.isStranger === true ? 'stranger' : address;
+    const direct = typeof sender === 'string' ? network[sender] : this.#fixtures.clients[sender];
     const from = isProxied === true ? network.frontProxy : direct;
-    const sender = client.isStranger === true ? 'stranger' : address;
     const key = `${identity} ${isProxied === true ? 'proxy' : sender} ${servername}`;
     const known = this.#connections.get(key);
     if (connection === 'held' && known?.connection.isOpen) return known;
@@ -382,6 +389,16 @@ export class Trial {
 
     const byParents = (state: State, route: Route): string | undefined =>
       because('a request that is excluded by ', parentExclusion(state, route, client, host));
+
+    check('access', oldest, (state, route) =>
+      because('a request that is excluded by the default ', defaultExclusion(state, route, client)),
+    );
+    if (client.isOutcast === true) return;
+    if (client.isUnencrypted === true) {
+      check('access', oldest, (state, route) =>
+        needsHttps(state, route, client, host) ? 'a request whose password or login came without TLS' : undefined,
+      );
+    }
 
     // A tenant's own authentication service is behind the rules of the parents too.
     if (pod.role === 'auth') check('access', oldest, byParents);

@@ -61,10 +61,11 @@ export function loginRedirectActions(redirects: LoginRedirect[] = []): TrafficAc
   }));
 }
 
-export function reportLoginRedirect(instance: Instance): void {
+/** @param isGrpc Its clients do not follow redirects. */
+export function reportLoginRedirect(instance: Instance, isGrpc: boolean): void {
   reportNewDefault(instance, {
     effect: 'plain HTTP is now redirected to HTTPS before the password or login',
     step: `if clients need plain HTTP, set ${SSL_REDIRECT} to "false"`,
-    closes: false,
+    closes: isGrpc,
   });
 }

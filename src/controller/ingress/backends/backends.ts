@@ -94,7 +94,7 @@ function draftsOf(
   if (plan.blocked) annotated.blocked = true;
   const toHttps = httpsRedirects(instance, plan, annotated);
   const loginRedirect = plan.hasLogin && loginRedirectOf(instance, plan, toHttps);
-  if (loginRedirect) reportLoginRedirect(instance);
+  if (loginRedirect) reportLoginRedirect(instance, annotated.backendProtocol?.startsWith('h2') === true);
   const clientAuth = clientAuthRules(instance, annotated);
   const withCanary = hasCanary(instance, plan);
   const withinLimit = canaryLimit(instance);
