@@ -40,13 +40,14 @@ const STEPS = 4;
 /** A history sends the same requests at its start and after each step: 250 in all. */
 const REQUESTS = 50;
 const GENERATED = ['ingresses', 'gateways', 'httproutes', 'referencegrants'];
+const DEFAULT_RULES = { 'nginx.ingress.kubernetes.io/denylist-source-range': '127.0.0.8/29' };
 const NO_LIMIT = { limit: 100_000 };
 
 /** Each history ends at its first violation. Those with an even seed have a shared Gateway. */
 export async function runCampaign({ seed, histories, onViolation }: CampaignOptions): Promise<Tally> {
   const fixtures = await openFixtures();
   const separate = engineWith({});
-  const shared = engineWith({ sharedGateway: SHARED_GATEWAY.join('/') });
+  const shared = engineWith({ sharedGateway: SHARED_GATEWAY.join('/'), defaultAnnotations: DEFAULT_RULES });
   const tally = new Tally();
   try {
     await Promise.all([separate.start(), shared.start()]);

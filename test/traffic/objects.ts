@@ -139,7 +139,12 @@ function randomGateway(random: Random): object {
       allowedRoutes: { namespaces: { from: random.chance(85) ? 'All' : 'Same' } },
     };
   });
-  const annotations = maybe(random, 5, () => ({ 'rendergate.dev/allow-source-range': random.pick(NETWORKS) }));
+  const annotations = maybe(random, 15, () =>
+    random.pick([
+      ...NETWORKS.map((network) => ({ 'rendergate.dev/allow-source-range': network })),
+      ...NETWORKS.map(() => ({ 'rendergate.dev/auth-secret': 'staff' })),
+    ]),
+  );
   return gateway(namespace, name, listeners, {}, { annotations });
 }
 

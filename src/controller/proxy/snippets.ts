@@ -32,6 +32,7 @@ export interface Snippets extends FeatureSnippets {
   'lua-global': undefined;
   'lua-routes': undefined;
   'limit-routes': undefined;
+  'login-routes': undefined;
 
   'frontend-headers': { port: LogFormat; scheme?: LogFormat; keepsOriginals?: boolean; verifiesClients?: boolean };
   'frontend-client-address': undefined;

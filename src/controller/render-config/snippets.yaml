@@ -9,6 +9,7 @@ backend-sections: { templateFile: proxy/backend-sections.eta }
 # The parts of haproxy.cfg that exist only while a backend needs them.
 lua-global: { templateFile: proxy/lua.eta }
 lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways] }
+login-routes: { templateFile: proxy/login-routes.eta, requires: [gatewayclasses, gateways] }
 limit-routes: { templateFile: proxy/limit-routes.eta, requires: [gatewayclasses, gateways] }
 # Rules that both frontends have.
 frontend-expect: { templateFile: proxy/frontend-expect.eta }

@@ -13,7 +13,8 @@ ingresses:
   nginx-mutual: { nginx: { <<: *mutual, backend-protocol: HTTPS } }
   client-only: { rendergate: { backend-protocol: h2-tls, proxy-ssl-secret: upstream } }
   no-sni: { rendergate: { backend-protocol: https, proxy-ssl-server-name: "off" }, paths: [/ -> external] }
-  secret-unused: { rendergate: { backend-protocol: https, proxy-ssl-secret: ca } }
+  secret-verifies: { rendergate: { backend-protocol: https, proxy-ssl-secret: ca } }
+  secret-unused: { rendergate: { backend-protocol: https, proxy-ssl-secret: ca, proxy-ssl-verify: "off" } }
   secret-missing: { rendergate: { backend-protocol: https, proxy-ssl-secret: missing } }
   secret-elsewhere: { rendergate: { backend-protocol: https, proxy-ssl-secret: other/ca } }
   verify-without-secret: { rendergate: { backend-protocol: https, proxy-ssl-verify: "on" } }
