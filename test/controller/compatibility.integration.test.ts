@@ -72,7 +72,10 @@ describe('an access rule that is not enforced', () => {
 
   it('is denied after more warnings than an instance keeps', async () => {
     const unknown = Object.fromEntries(Array.from({ length: 250 }, (_, at) => [`rendergate.dev/a${at}`, 'x']));
-    expect(await review(annotated('web', { ...unknown, ...AUTH_URL }))).toMatchObject(deniedFor(`${NGINX}auth-url`));
+    const rule = expect.objectContaining({ field: `metadata.annotations["${NGINX}auth-url"]` });
+    expect(await review(annotated('web', { ...unknown, ...AUTH_URL }))).toMatchObject({
+      faults: expect.arrayContaining([rule]),
+    });
   });
 
   it.each<object>([

@@ -143,7 +143,7 @@ describe('annotations on Gateway API objects', () => {
     expect(conditions()).toMatchObject([{ status: 'True' }, { status: 'True' }]);
   });
 
-  it.each([`${OWN}app-root`, `${OWN}unknown`, `${NGINX}rewrite-target`])('warns about %s', async (key) => {
+  it.each([`${OWN}app-root`, `${NGINX}rewrite-target`])('warns about %s', async (key) => {
     for (const object of [route({ [key]: 'x' }), annotatedGateway({ [key]: 'x' })]) {
       const { allowed, warnings } = await cluster.review(object);
       expect(allowed).toBe(true);

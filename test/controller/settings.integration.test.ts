@@ -277,7 +277,7 @@ it('errorPages cover access rules and invalid backends', async () => {
 });
 
 it.each([
-  [401, 'who', '/staff', {}],
+  [401, 'who', '/staff', { 'x-forwarded-proto': 'https' }],
   [413, 'large', '/small', { 'content-length': '2000' }],
   [429, 'often', '/limited', {}],
   [502, 'garbled', '/web/garbled', {}],

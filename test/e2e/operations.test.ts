@@ -248,7 +248,7 @@ scenario('operating an install', (step) => {
     const replace = ['replace', '--dry-run=server', '--warnings-as-errors', '-f', '-'];
     await expect(cluster.kubectl(replace, JSON.stringify(configMap))).rejects.toThrow(warning);
 
-    await cluster.kubectl(['annotate', 'ingressclass', '--all', 'rendergate.dev/compatability=ingress-nginx']);
+    await cluster.kubectl(['annotate', 'ingressclass', '--all', 'rendergate.io/compatibility=ingress-nginx']);
     await cluster.eventually(async () => {
       const { output } = await rendergate(cluster, 'status', '--as=operator');
       expect(output).toContain(warning);
@@ -256,7 +256,7 @@ scenario('operating an install', (step) => {
       expect(output).toContain('rename it to rendergate.dev/compatibility');
       expect(output).not.toContain('publishService');
     });
-    await cluster.kubectl(['annotate', 'ingressclass', '--all', 'rendergate.dev/compatability-']);
+    await cluster.kubectl(['annotate', 'ingressclass', '--all', 'rendergate.io/compatibility-']);
   });
 
   step('serves a setting once `wait` returns, without waiting for the mounted files', async (cluster) => {

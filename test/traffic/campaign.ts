@@ -4,6 +4,7 @@ import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { ImpactReport } from '../../src/render/protocol/traffic.js';
 import { ViewTraffic } from '../../src/tools/explain/reported-traffic.js';
 import { routeTable } from '../../src/tools/routes/route-table.js';
+import { viewOfEngine } from '../../src/tools/live/view.js';
 import { reportedView } from '../tools/live/reported-view.js';
 import { Engine } from '../../src/tools/offline/engine.js';
 import { deleted, shippedWith, stored } from '../controller/gateway-support.js';
@@ -43,17 +44,19 @@ const GENERATED = ['ingresses', 'gateways', 'httproutes', 'referencegrants'];
 const DEFAULT_RULES = { 'nginx.ingress.kubernetes.io/denylist-source-range': '127.0.0.8/29' };
 const NO_LIMIT = { limit: 100_000 };
 
-/** Each history ends at its first violation. Those with an even seed have a shared Gateway. */
+/** Each history ends at its first violation. Those with an even seed have a shared Gateway, and half of those default rules. */
 export async function runCampaign({ seed, histories, onViolation }: CampaignOptions): Promise<Tally> {
   const fixtures = await openFixtures();
   const separate = engineWith({});
-  const shared = engineWith({ sharedGateway: SHARED_GATEWAY.join('/'), defaultAnnotations: DEFAULT_RULES });
+  const shared = engineWith({ sharedGateway: SHARED_GATEWAY.join('/') });
+  const withDefaults = engineWith({ sharedGateway: SHARED_GATEWAY.join('/'), defaultAnnotations: DEFAULT_RULES });
   const tally = new Tally();
   try {
-    await Promise.all([separate.start(), shared.start()]);
+    await Promise.all([separate.start(), shared.start(), withDefaults.start()]);
     for (let current = seed; current < seed + histories; current++) {
-      const [engine, reference] = current % 2 === 0 ? [shared, separate] : [separate];
-      const finding = await new History(engine, reference, tally, fixtures, new Random(current)).run();
+      const hasDefaults = current % 4 === 0;
+      const [engine, reference] = current % 2 === 0 ? [hasDefaults ? withDefaults : shared, separate] : [separate];
+      const finding = await new History(engine, reference, tally, fixtures, new Random(current), hasDefaults).run();
       const objects = GENERATED.flatMap((alias) => engine.cluster.objectsOf(alias));
       if (finding !== undefined) {
         tally.add('violations');
@@ -63,7 +66,7 @@ export async function runCampaign({ seed, histories, onViolation }: CampaignOpti
       await reference?.store(objects.map(deleted));
     }
   } finally {
-    await Promise.all([separate.close(), shared.close()]);
+    await Promise.all([separate.close(), shared.close(), withDefaults.close()]);
     fixtures.close();
   }
   return tally;
@@ -91,6 +94,7 @@ class History {
     private readonly tally: Tally,
     fixtures: Fixtures,
     random: Random,
+    private readonly hasDefaults: boolean,
   ) {
     const hasSharedGateway = reference !== undefined;
     const changes = new Changes(random, fixtures, hasSharedGateway);
@@ -147,7 +151,8 @@ class History {
   async #sample(): Promise<Sample[]> {
     const sent = this.#requests.flatMap((request) => [request, ...companionsOf(request)]);
     const observations = await observe(await this.engine.host.request('acceptedFiles', null), sent);
-    const view = await reportedView(this.engine);
+    // No report has the values of a setting, so the command renders the objects then.
+    const view = await (this.hasDefaults ? viewOfEngine(this.engine) : reportedView(this.engine));
     const { routes } = await routeTable(view);
     const traffic = new ViewTraffic(view);
     const samples: Sample[] = [];

@@ -1,6 +1,6 @@
 // Unknown annotations under rendergate's prefix. All are denied, and a stored one that resembles an access rule closes its object.
 import { quote } from '../common/fields.js';
-import { annotationPath, type Instance, objectKey, rejectAccessRule } from '../common/instance.js';
+import { annotationPath, type Instance, objectKey, rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Annotations, Optional } from '../common/kubernetes.js';
 import { reportNewDefault } from '../common/new-defaults.js';
 import { nearestName } from '../common/spelling.js';
@@ -24,6 +24,8 @@ type IsEnforced = (key: string) => boolean;
 const MAX_TYPING_ERRORS = 2;
 /** An object can have thousands of annotations, and each search compares one with all known names. */
 const MAX_SEARCHES = 50;
+/** An instance keeps only so many denials, and these must not crowd out that of an access rule. */
+const MAX_DENIALS = 20;
 const UNKNOWN_FIX = 'use a name from the annotation reference, or a prefix of your own';
 
 /** What shows the purpose of a name that resembles no known one, by the annotation for that purpose. */
@@ -53,6 +55,10 @@ export function checkUnknownAnnotations(instance: Instance): UnreadRule[] {
 /** A stored object is served without them, and can be edited as long as they stay the same. */
 export function denyUnknownKeys(instance: Instance, keys: string[]): void {
   for (const [index, key] of keys.entries()) {
+    if (index >= MAX_DENIALS) {
+      warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`, SAME_IN_NGINX);
+      continue;
+    }
     const row = intendedRow(normalizedName(key), index);
     const fix = row && !row.isNginxOnly ? `rename it to ${PREFIX}${row.name}, or remove it` : UNKNOWN_FIX;
     denyIgnoredKey(instance, 'UnknownAnnotation', key, { reason: 'this annotation does not exist', fix });

@@ -177,13 +177,14 @@ tests:
           annotations:
             rendergate.dev/backend-protocol: https
             rendergate.dev/proxy-ssl-secret: client-ca
+            rendergate.dev/proxy-ssl-verify: "off"
     assert:
       warnings: []
       outputs:
         haproxy.cfg:
           contains: ssl verify none crt secrets/
 
-  - name: proxy-ssl-verify verifies the name of the Service
+  - name: the CA in proxy-ssl-secret verifies the name of the Service
     change:
       patch:
         apiVersion: networking.k8s.io/v1
@@ -194,7 +195,6 @@ tests:
           annotations:
             rendergate.dev/backend-protocol: https
             rendergate.dev/proxy-ssl-secret: client-ca
-            rendergate.dev/proxy-ssl-verify: "on"
     assert:
       warnings: []
       outputs:
@@ -214,7 +214,6 @@ tests:
           annotations:
             rendergate.dev/backend-protocol: https
             rendergate.dev/proxy-ssl-secret: client-ca
-            rendergate.dev/proxy-ssl-verify: "on"
             rendergate.dev/proxy-ssl-name: api.example.com
     assert:
       warnings: []

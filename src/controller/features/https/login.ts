@@ -52,8 +52,8 @@ export function asksForLogin({ blocked, basicAuth, externalAuth, furtherAuth }: 
 }
 
 export function loginRedirectActions(redirects: LoginRedirect[] = []): TrafficAction[] {
-  return redirects.map(({ hosts, code = 308 }) => ({
-    description: 'redirect to HTTPS',
+  return redirects.map(({ hosts, port, code = 308 }) => ({
+    description: `redirect to HTTPS${port ? ` on port ${port}` : ''}`,
     status: code,
     scheme: 'http',
     except: '^\\S+ /[.]well-known/acme-challenge/',

@@ -7,7 +7,7 @@ import type { Backend, LogFormat } from '../../backend/model.js';
 import type { ServerBudget } from '../../backend/server-budget.js';
 import { emptyUpstream } from '../../backend/upstream.js';
 import { backendWriter, type Printer } from '../../backend/writer.js';
-import { type Instance, silenced } from '../../common/instance.js';
+import { type Instance, silenced, warn } from '../../common/instance.js';
 import { errorPagesBackend } from '../../features/error-pages/feature.js';
 import { reportLoginRedirect } from '../../features/https/login.js';
 import type { Redirect } from '../../features/redirects/model.js';
@@ -95,6 +95,12 @@ function draftsOf(
   const toHttps = httpsRedirects(instance, plan, annotated);
   const loginRedirect = plan.hasLogin && loginRedirectOf(instance, plan, toHttps);
   if (loginRedirect) reportLoginRedirect(instance, annotated.backendProtocol?.startsWith('h2') === true);
+  if (loginRedirect && instance.extraContext.migrationReport)
+    warn(
+      instance,
+      'AnnotationDiffers',
+      'plain HTTP is redirected before the login, because the host has HTTPS; set ssl-redirect to "false" to keep it',
+    );
   const clientAuth = clientAuthRules(instance, annotated);
   const withCanary = hasCanary(instance, plan);
   const withinLimit = canaryLimit(instance);

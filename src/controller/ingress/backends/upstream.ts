@@ -72,12 +72,12 @@ export function publishUpstreamTls(instance: IngressInstance, { proxySslSecret: 
  * Whether the server's certificate is verified with the CA of proxy-ssl-secret. A Secret without a client certificate has
  * no other purpose. ingress-nginx needs a ca.crt beside every client certificate, so under its name that asks for nothing.
  */
-function verifiesServer(instance: Instance, name: string, given: boolean | undefined): boolean {
-  if (given !== undefined) return given;
+function verifiesServer(instance: Instance, name: string, { proxySslVerify, nginx }: Settings): boolean {
+  if (proxySslVerify !== undefined) return proxySslVerify;
   const client = readClientCertificate(instance, name);
   if (!client.pem && !client.problem) return true;
   const { problem } = readOwnCa(instance, name);
-  return hasOwnName(instance) && problem !== CA_MISSING;
+  return (!nginx || hasOwnName(instance)) && problem !== CA_MISSING;
 }
 
 function hasOwnName({ item, extraContext }: Instance): boolean {
@@ -88,10 +88,8 @@ function hasOwnName({ item, extraContext }: Instance): boolean {
 }
 
 /** Warns and returns undefined if a file is not available. The backend must then have no servers. */
-function tlsFilesOf(
-  instance: IngressInstance,
-  { proxySslSecret: secret, proxySslVerify }: Settings,
-): UpstreamTls | undefined {
+function tlsFilesOf(instance: IngressInstance, settings: Settings): UpstreamTls | undefined {
+  const { proxySslSecret: secret, proxySslVerify } = settings;
   if (!secret) {
     if (!proxySslVerify) return {};
     const effect = "proxy-ssl-verify without proxy-ssl-secret is now served, and verifies with the system's CAs";
@@ -102,7 +100,7 @@ function tlsFilesOf(
     });
     return { caFile: SYSTEM_CA };
   }
-  const verify = verifiesServer(instance, secret.name, proxySslVerify);
+  const verify = verifiesServer(instance, secret.name, settings);
   const key = `${instance.renderSubject.namespace}/${secret.name}`;
   const files = instance.shared.select('routing', 'upstream-tls', key);
   const problem = files ? (files.client.problem ?? (verify && files.ca.problem)) : SECRET_MISSING;
@@ -137,16 +135,14 @@ function reportImpliedVerification(instance: Instance, secret: string): void {
 }
 
 /** Applies denyDamagedFile to the parts of proxy-ssl-secret that the settings use. */
-export function denyDamagedUpstreamSecret(
-  instance: Instance,
-  { proxySslSecret: secret, proxySslVerify }: Settings,
-): void {
+export function denyDamagedUpstreamSecret(instance: Instance, settings: Settings): void {
+  const { proxySslSecret: secret } = settings;
   if (!secret) return;
   const client = readClientCertificate(instance, secret.name);
   if (client.problem && client.fix) {
     instance.shared.publish('unusable-secret', `${instance.renderSubject.namespace}/${secret.name}`, client.problem);
   }
-  const verifies = verifiesServer(instance, secret.name, proxySslVerify);
+  const verifies = verifiesServer(instance, secret.name, settings);
   const content = verifies && !client.problem ? readOwnCa(instance, secret.name) : client;
   denyDamagedFile(instance, annotationField(instance, 'proxySslSecret'), secret.name, content);
 }
