@@ -766,6 +766,7 @@ spec:
         - cluster-addresses
         - reference-grant
         - proxy-zones
+        - shared-tls
       effects:
         - backendPlan
         - recordEvent
