@@ -83,7 +83,7 @@ describe.each([
 
 it('suggests the right name for an annotation that restricts nothing', async () => {
   const { said } = await review(withMetadata(plain, { annotations: { [`${OWN}timeout-sever`]: '5s' } }));
-  expect(said).toContain('did you mean timeout-server?');
+  expect(said).toContain(`rename it to ${OWN}timeout-server`);
 });
 
 it.each([

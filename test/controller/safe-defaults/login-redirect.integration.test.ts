@@ -149,7 +149,10 @@ it('redirects to a load balancer that ends TLS, and asks on its port', async () 
 describe.each([true, false])('a route, with backendProfiles %s,', (backendProfiles) => {
   let live: LiveSite;
   let objects: object[];
-  let [privateHttp, privateHttps, plainOnly, optedOut] = [0, 0, 0, 0];
+  let privateHttp = 0;
+  let privateHttps = 0;
+  let plainOnly = 0;
+  let optedOut = 0;
   beforeAll(async () => {
     live = await LiveSite.create();
     const ports = await freePorts(5);

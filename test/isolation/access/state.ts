@@ -219,3 +219,9 @@ export function rolesOf(route: Route): Role[] {
 export function admitsAllOfIpv6(route: Route): boolean {
   return has(route, 'allow-source-range') && route.variant % 3 === 0;
 }
+
+export function summaryOf(state: State, route: Route): string {
+  const { kind, name, tenant, isCompatible, flaw, features, paths } = route;
+  const notes = [isCompatible ? 'compatible' : [], flaw ?? [], paths.map(({ type, value }) => `${type} ${value}`)];
+  return `  ${kind} ${namespaceOf(state, tenant)}/${name} (${notes.flat().join(', ')}): ${features.join(' ')}`;
+}

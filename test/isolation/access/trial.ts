@@ -32,6 +32,7 @@ import {
   REDIRECT_HOST,
   redirects,
   rolesOf,
+  summaryOf,
 } from './state.js';
 import type { Role, Route, State } from './state.js';
 import { GRACE_MS, type Timeline } from './timeline.js';
@@ -467,10 +468,4 @@ export class Trial {
 
 function serviceOf(pod: string): string {
   return pod.replace(/#.*/, '');
-}
-
-function summaryOf(state: State, route: Route): string {
-  const { kind, name, tenant, isCompatible, flaw, features, paths } = route;
-  const notes = [isCompatible ? 'compatible' : [], flaw ?? [], paths.map(({ type, value }) => `${type} ${value}`)];
-  return `  ${kind} ${namespaceOf(state, tenant)}/${name} (${notes.flat().join(', ')}): ${features.join(' ')}`;
 }

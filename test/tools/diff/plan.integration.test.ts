@@ -74,7 +74,8 @@ describe('with manifests', () => {
       code: 1,
       verdict: 'allowed',
       hold: { state: 'none' },
-      failedOn: ['access-removed', 'unseen', 'reload'],
+      // The redirect to HTTPS goes with the login.
+      failedOn: ['access-removed', 'action', 'unseen', 'reload'],
       coverage: { unseen: [{ subject: 'Service rendergate/rendergate-haproxy' }] },
     });
   });
