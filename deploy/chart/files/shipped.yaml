@@ -791,6 +791,7 @@ spec:
         - cluster-addresses
         - reference-grant
         - proxy-zones
+        - shared-tls
       effects:
         - backendPlan
         - recordEvent

@@ -332,7 +332,7 @@ Client certificates and TLS to backends:
 
 Access rules and limits:
   AccessRuleNotEnforced:
-    meaning: An access rule is invalid, misspelled or unsupported. The message says whether requests are refused, or pass without it.
+    meaning: An access rule is invalid, misspelled or unsupported, so requests are refused.
     fix: Correct the rule, or replace it with a supported one.
   AccessRuleIgnored:
     meaning: Another controller's access rule is not enforced, and requests pass without it.
@@ -343,9 +343,6 @@ Access rules and limits:
   HostUnprotected:
     meaning: "[`requiredProtection`](../guides/required-protection.md) lists the host, but some of its requests reach the application without an access rule."
     fix: Give the route or its Gateway an access rule, or ask the operator for an exception.
-  DefaultAccessRuleMissing:
-    meaning: "`defaultAnnotations` restricts the Ingresses, but the routes of the shared Gateway are open on the same address."
-    fix: Give the [Gateway](access.md#gateways) or the route an access rule. To keep the Gateway open without this warning, allow `0.0.0.0/0, ::/0`.
   AuthSecretMissing:
     meaning: The Secret of `auth-secret` does not exist, so requests get a 403.
     fix: Create it, or correct the name.
@@ -385,7 +382,7 @@ Annotations and fields:
     meaning: A filter has text such as `$2` or `$host`. Gateway API has no groups or variables, so it is sent as it is written.
     fix: Use `ReplacePrefixMatch`, or the annotation `path-rewrite`, `request-headers` or `response-headers`.
   UnknownAnnotation:
-    meaning: An annotation has the prefix `rendergate.dev/` and an unknown name.
+    meaning: A stored object has an annotation with the prefix `rendergate.dev/` and an unknown name. A new one is denied.
     fix: Use a name from [Annotations](annotations.md).
   ForeignAnnotation:
     meaning: An annotation of another controller is ignored.

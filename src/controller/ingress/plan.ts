@@ -10,10 +10,13 @@ import type { Metered } from '../common/metering.js';
 import { cookieIdentity } from '../features/affinity/feature.js';
 import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
 import { hasWholeHost } from '../features/host-ownership/permission.js';
+import { announceLoginRedirect } from '../features/https/login.js';
 import { publishServices } from '../features/zones/services.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { publishFeatures } from '../policy/from-features.js';
+import { hasLogin } from '../policy/login.js';
 import { keepsPrivate } from '../policy/privacy.js';
+import { mayRedirectBeforeLogin } from './backends/https-redirects.js';
 import { publishCanary } from './canary/canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
@@ -24,6 +27,7 @@ import { mayServe, permittedRules, reportIngressOwners } from './hosts/ownership
 import { keepFromRoutes } from './hosts/routes.js';
 import { withImplicitDefault } from './backends/implicit-default.js';
 import { checkPathsFit } from './limits.js';
+import { reportNewRules } from './new-defaults.js';
 import { claimMarker, hasExactEntry } from './paths/marked-sites.js';
 import { publishMoves } from './paths/moves.js';
 import { defaultHosts } from './paths/route-patterns.js';
@@ -41,11 +45,11 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   const { shared } = instance;
   const rank = rankOf(instance);
   const nginx = usesNginx(instance);
-  checkUnknownAnnotations(instance);
-  checkMisplacedAnnotations(instance);
+  const unread = [...checkUnknownAnnotations(instance), ...checkMisplacedAnnotations(instance)];
   const annotated = withDefaultAnnotations(instance, nginx);
   const settings = readAnnotations(annotated, nginx);
-  if (checkIngressPolicies(instance)) settings.blocked = true;
+  if (checkIngressPolicies(instance) || unread.length > 0) settings.blocked = true;
+  reportNewRules(instance, settings, unread);
   warnAboutUnusedRouting(instance, settings);
   const requested = readRules(instance, settings);
   reportIngressOwners(instance, settings, requested);
@@ -106,6 +110,14 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   if (users) {
     plan.users = users;
     claimUserlist(instance, users, rank);
+  }
+  if (
+    hasLogin(instance, settings, users) &&
+    mayRedirectBeforeLogin(settings) &&
+    plan.backends.some(({ solver }) => !solver)
+  ) {
+    plan.hasLogin = true;
+    announceLoginRedirect(instance);
   }
   const { useRegex, rewriteTarget } = settings;
   for (const { host, routes } of hosts) {

@@ -1,5 +1,6 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
 import { type SafeText, text } from 'rendergate';
+import { defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { isExemptSolver } from '../annotations/defaults.js';
 import type { Settings } from '../annotations/table.js';
 import { routeUpstream, targetOf } from '../backend-tls/upstream.js';
@@ -10,6 +11,7 @@ import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, silenced } from '../common/instance.js';
 import type { Filters } from '../features/filter.js';
 import { withRouteCase } from '../features/fixed-responses/denials.js';
+import { reportLoginRedirect } from '../features/https/login.js';
 import { PROXY_HEADERS } from '../features/proxy-headers/feature.js';
 import { idleTimeout } from '../features/timeouts/annotations.js';
 import { withHttp1WebSockets } from '../features/upstream/feature.js';
@@ -19,10 +21,11 @@ import { formatVariables } from '../values/variables.js';
 import { routeSettings } from './access.js';
 import { resolveBackendRef } from './backend-refs.js';
 import { backendsPlanOf } from './cells.js';
-import { backendCopies } from './copies.js';
+import { backendCopies, type Copy } from './copies.js';
 import { withFilterBackends } from './filter-backends.js';
 import { forwardingPolicy } from './forwarding.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
+import { withLoginRedirect } from './login-redirects.js';
 import { denyIfTooLarge, hasMissingService, type Translate, writeFittingCopies } from './oversize.js';
 import { warnAboutCredentials, withParentRules } from './parent-rules.js';
 import type { BackendsPlan, RouteBackend } from './types.js';
@@ -39,9 +42,13 @@ const UNANNOTATED: Annotated = { settings: {}, policy: {} };
 export function writeRouteBackends(instance: Instance, printer: Printer<Backend>): SafeText {
   const plan = backendsPlanOf(instance);
   if (!plan) return text``;
-  const annotated = annotatedOf(instance, plan);
+  const variants = new Map<Copy['hasDefaults'], Annotated>();
+  const annotated = ({ hasDefaults }: Copy): Annotated =>
+    variants.getOrInsertComputed(hasDefaults, () => annotatedOf(instance, plan, hasDefaults));
   const { budget, tryWrite } = backendWriter(instance, printer);
-  const backends = backendsOf(instance, backendCopies(plan), annotated, budget);
+  const backends = backendsOf(instance, plan, backendCopies(plan), annotated, budget);
+  if (backends.some(({ policy }) => policy.loginRedirects))
+    reportLoginRedirect(instance, isGrpcRoute(instance.renderSubject));
   warnAboutCredentials(instance, backends);
   const written = tryWrite(() => backends);
   if (written && !hasMissingService(instance, plan)) return written;
@@ -50,8 +57,9 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
     const writer = backendWriter(silenced(instance), printer);
     const made = backendsOf(
       silenced(instance),
+      plan,
       planned,
-      omitsAnnotations ? UNANNOTATED : annotated,
+      omitsAnnotations ? () => UNANNOTATED : annotated,
       writer.budget,
       isResolved,
     );
@@ -61,10 +69,10 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
   return written ?? writeFittingCopies(instance, plan, translate);
 }
 
-function annotatedOf(instance: Instance, plan: BackendsPlan): Annotated {
+function annotatedOf(instance: Instance, plan: BackendsPlan, hasDefaults = false): Annotated {
   if (plan.blocked) return UNANNOTATED;
   if (plan.isExemptSolver ?? isExemptSolver(instance)) return { settings: {}, policy: { https: { acmeOnly: true } } };
-  const settings = routeSettings(instance);
+  const settings = routeSettings(instance, hasDefaults ? defaultRulesOfRoute(instance) : undefined);
   const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));
   return {
     settings,
@@ -91,12 +99,15 @@ function forwardingOf(instance: Instance, name: string, target: Target, settings
 
 function backendsOf(
   instance: Instance,
+  plan: BackendsPlan,
   copies: RouteBackend[],
-  { settings, policy: shared }: Annotated,
+  annotated: (copy: Copy) => Annotated,
   budget: ServerBudget,
   isResolved = false,
 ): Backend[] {
-  const backends = copies.map(({ name, service, filters = {}, identity }): Backend => {
+  const backends = copies.map((copy): Backend => {
+    const { name, service, filters = {}, identity } = copy;
+    const { settings, policy: shared } = annotated(copy);
     const format = formatterOf(instance.renderSubject, service && targetOf(service));
     const responseHeaders = settings.responseHeaders && headerChanges(settings.responseHeaders, format);
     const policy = addToPolicy(responseHeaders ? { responseHeaders } : {}, filterPolicyOf(filters));
@@ -116,7 +127,8 @@ function backendsOf(
   const resolve = (named: ServiceRef): ServiceRef | undefined =>
     resolveBackendRef(instance, named, '', []) ?? (isResolved ? named : undefined);
   // The backends of filters come last, and belong to no copy.
-  return withFilterBackends(instance, backends, copies, budget, resolve).map((backend, index) =>
-    withParentRules(instance, backend, copies[index] ?? {}),
-  );
+  return withFilterBackends(instance, backends, copies, budget, resolve).map((backend, index) => {
+    const copy = copies[index];
+    return copy ? withLoginRedirect(instance, plan, withParentRules(instance, backend, copy), copy) : backend;
+  });
 }

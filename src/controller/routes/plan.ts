@@ -1,5 +1,5 @@
 import { sortBy } from 'rendergate';
-import { isAcmeSolver } from '../common/acme-solver.js';
+import { defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { listOf, parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
@@ -8,8 +8,8 @@ import { countThatFit, type Metered } from '../common/metering.js';
 import { attempt, describeProblem, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { claimUserlist } from '../features/basic-auth/userlists.js';
+import { announceLoginRedirect } from '../features/https/login.js';
 import { publishServices } from '../features/zones/services.js';
-import { warnIfRouteIsOpen } from '../gateway/access/default-annotations.js';
 import { hasAccessFilter } from '../policy/filter-table.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
 import { attachPolicies } from './backend-tls.js';
@@ -19,8 +19,10 @@ import { failureAnswer } from './grpc.js';
 import { withPrecedence } from './hostname-precedence.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
 import { inListedOrder } from './listener-order.js';
+import { mayNeedLoginRedirects, withLoginRedirects } from './login-redirects.js';
 import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
+import { reportDefaultRules } from './new-defaults.js';
 import { attach, withListeners } from './parents.js';
 import { readRouteRules } from './rules.js';
 import { publishServiceUses } from './service-uses.js';
@@ -48,28 +50,38 @@ export function publishRoute(
   instance: RouteInstance & Metered,
   servedParents: ServedParent[],
 ): { attachments: Attachment[]; findings: RouteFindings } {
-  const access = checkRouteAccess(instance);
-  const { blocked, restriction, unresolved, users } = access;
   const findings: RouteFindings = {
     rejection: [],
     dropped: [],
     invalid: [],
     ignored: [],
-    unresolved: unresolved ? [unresolved] : [],
+    unresolved: [],
   };
   const hostnames = readHostnames(instance.item.spec?.hostnames, findings.rejection);
   const parents = withListeners(instance, servedParents, hostnames ?? ['*']);
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
+  const isShared = attachments.some(({ listeners }) => listeners.some((one) => one.isShared));
+  const offered = isShared ? defaultRulesOfRoute(instance) : undefined;
+  const isExemptSolver = isExemptFromParents(instance, parents, offered !== undefined) || undefined;
+  const defaults = isExemptSolver ? undefined : offered;
+  const access = checkRouteAccess(instance, defaults);
+  const { blocked, restriction, unresolved, users } = access;
+  if (unresolved) findings.unresolved.push(unresolved);
   attachPolicies(instance, parents, attachments, findings.unresolved);
   // If not all listeners fit, those that the route names come first.
   const namedFirst = sortBy(attachments, ({ parentRef }) => (parentRef.sectionName ? 0 : 1));
   const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
-  const isExemptSolver = isExemptFromParents(instance, parents) || undefined;
-  const ownSites = sitesOf(instance, [...listeners.values()], isExemptSolver);
-  const sites = hostnames ? withPrecedence(ownSites, parents, hostnames) : [];
+  const ownSites = sitesOf(instance, [...listeners.values()], {
+    isExempt: isExemptSolver,
+    hasDefaults: defaults !== undefined,
+  });
+  const ranked = hostnames ? withPrecedence(ownSites, parents, hostnames) : [];
+  const hasFilter = listOf(instance.item.spec?.rules).some(hasAccessFilter);
+  const needsRedirects =
+    !blocked && !isExemptSolver && mayNeedLoginRedirects(instance, parents, hasFilter || access.hasLogin === true);
+  const { sites, loginRedirects } = needsRedirects ? withLoginRedirects(instance, parents, ranked) : { sites: ranked };
   warnOfShadowedHostnames(instance, parents, sites);
-  const isRestricted = access.restricts || listOf(instance.item.spec?.rules).some(hasAccessFilter);
-  if (!isRestricted) warnIfOpen(instance, parents, attachments);
+  const isRestricted = access.restricts || hasFilter;
   const excess: RouteProblem[] = [];
   const publishAttached = (): void => {
     for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
@@ -91,6 +103,7 @@ export function publishRoute(
       ...(users && { users }),
       ...(blocked && { blocked }),
       ...(isExemptSolver && { isExemptSolver }),
+      ...(loginRedirects && { loginRedirects }),
     };
     const plan = { rank: routeRank(instance), sites, ...rules, ...optional };
     if (rules.rules.length === 0) return true;
@@ -110,6 +123,7 @@ export function publishRoute(
     if (served.length > 0) {
       findings.isHeld = findings.rejection.length > 0 || restriction !== undefined;
       publishPlan(instance, parents, { ...plan, sites: served }, findings);
+      reportDefaultRules(instance, parents, { ...plan, sites: served }, offered);
     }
     if (served.length === sites.length) return true;
     if (served.length === 0 && excess.length > 0) return void findings.rejection.push(...excess);
@@ -153,18 +167,12 @@ function readHostnames(given: Optional<readonly unknown[]>, problems: RouteProbl
   return valid?.length ? valid : undefined;
 }
 
-function warnIfOpen(instance: RouteInstance, parents: RouteParent[], attachments: Attachment[]): void {
-  if (!instance.extraContext.defaultAnnotations || isAcmeSolver(instance)) return;
-  const open = parents.filter(({ access }, index) => !access && attachments[index]?.listeners.length);
-  const gateways = open.map(({ gateway }) => gateway);
-  warnIfRouteIsOpen(instance, gateways);
-}
-
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {
   publishSites(instance, parents, plan, findings);
   publishForwarding(instance, plan);
   publishServiceUses(instance, parents, plan);
   publishServices(instance, () => plan.backends.flatMap(({ service }) => service ?? []));
+  if (plan.loginRedirects) announceLoginRedirect(instance);
   if (plan.users) claimUserlist(instance, plan.users, plan.rank);
   const { rank, sites, rules, backends } = plan;
   const names = backends.map(({ name }) => ({ name }));

@@ -1,11 +1,13 @@
 // Validates the access rules of a Gateway or ListenerSet, and publishes the files and scripts that they need.
 import type { Denial } from 'rendergate';
+import { reportUnreadRules } from '../../annotations/new-defaults.js';
 import type { Settings } from '../../annotations/table.js';
 import type { Gateway, ListenerSet } from '../../common/gateway-api.js';
 import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
 import { attempt, type RouteProblem } from '../../common/problems.js';
 import { checkUsers, claimUserlist } from '../../features/basic-auth/userlists.js';
 import { externalAuthOf } from '../../features/external-auth/policy.js';
+import { announceLoginRedirect, keepsPlainHttp, SSL_REDIRECT } from '../../features/https/login.js';
 import { checkListenerPolicies } from '../../foreign-policies/check.js';
 import { checkAnnotations } from '../annotations.js';
 import { isStream } from '../listeners/protocols.js';
@@ -55,7 +57,8 @@ export function checkListenerAccess(
   listeners: ListenerSpec[],
 ): ListenerAccess {
   const kind = parentKindOf(instance);
-  const isEnforced = (key: string): boolean => isParentAnnotation(key) || EXEMPTION_KEYS.includes(key);
+  const isEnforced = (key: string): boolean =>
+    isParentAnnotation(key) || EXEMPTION_KEYS.includes(key) || (key === SSL_REDIRECT && keepsPlainHttp(instance));
   const unsupported = checkAnnotations(instance, kind, consequence, isEnforced);
   const policies = checkListenerPolicies(instance, kind, consequence);
   for (const listener of listeners) {
@@ -64,7 +67,10 @@ export function checkListenerAccess(
   }
 
   const { settings, exempt, invalid } = readRules(instance, consequence);
-  const restriction = unsupported ?? invalid ?? policies.find(({ sectionName }) => sectionName === undefined);
+  const ofObject = policies.find(({ sectionName }) => sectionName === undefined);
+  const restrictions = [unsupported, invalid, ofObject].filter((one) => one !== undefined);
+  reportUnreadRules(instance, restrictions);
+  const [restriction] = restrictions;
   if (restriction) return { problem: { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` } };
   if (!settings || !exempt || !hasAccessRule(settings)) {
     warnAboutIdleExemptions(instance);
@@ -76,7 +82,9 @@ export function checkListenerAccess(
   for (const listener of listeners) {
     if (authenticates && isStream(listener)) listener.rejected ??= CANNOT_AUTHENTICATE;
   }
-  return { access: { parent: parentTitleOf(instance), exempt }, authenticates };
+  const hasLogin = Boolean(settings.authSecret ?? settings.authUrl) && !keepsPlainHttp(instance);
+  if (hasLogin) announceLoginRedirect(instance);
+  return { access: { parent: parentTitleOf(instance), exempt, ...(hasLogin && { hasLogin }) }, authenticates };
 }
 
 /** Denies each invalid value. */

@@ -95,7 +95,7 @@ backends:
   kind: haproxy
   templateFile: proxy/backends.eta
   consumes: [routing]
-  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones]
+  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones, shared-tls]
   effects: [backendPlan, recordEvent, declareTraffic]
 passthrough:
   sources: [ingresses]
