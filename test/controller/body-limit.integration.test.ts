@@ -321,6 +321,7 @@ it('tells the upgrade check of the objects whose limit now counts', async () => 
     route('api'),
   ];
   const { events } = await openCluster(objects, { upgradeFrom: '0.7.0' });
-  const named = events.filter(({ reason }) => reason === 'ClosedByUpgrade').map(({ name }) => name);
-  expect(named.sort()).toEqual(['api', 'limited', 'strict']);
+  const named = (wanted) => events.filter(({ reason }) => reason === wanted).map(({ name }) => name);
+  expect(named('ClosedByUpgrade')).toEqual(['strict']);
+  expect(named('ChangedByUpgrade').sort()).toEqual(['api', 'limited']);
 });

@@ -6,7 +6,7 @@ export interface NewDefault {
   effect: string;
   /** What its owner does before the upgrade. */
   step: string;
-  /** Requests that the previous release served are refused or fail. Otherwise they are redirected, or only a write is denied. */
+  /** It stops the upgrade. Otherwise requests are redirected, a limit of the object's own starts to hold, or only a write is denied. */
   closes: boolean;
 }
 

@@ -20,7 +20,7 @@ import { isOwn } from '../values/prefixes.js';
 import type { IngressInstance } from './types.js';
 
 export function reportNewRules(instance: IngressInstance, { nginx, canary }: Settings, unread: UnreadRule[]): void {
-  if (!('upgradeFrom' in instance.extraContext) || wasClosed(instance, nginx)) return;
+  if (!instance.extraContext.upgradeFrom || wasClosed(instance, nginx)) return;
   const { annotations } = instance.item.metadata;
   const foreign = accessAnnotationKeys(annotations).filter((key) => isNewlyRecognized(key) && isRefused(instance, key));
   const fields = [...unread.map(({ field }) => field), ...foreign.map(annotationPath)];

@@ -16,7 +16,7 @@ export function reportDefaultRules(
   plan: RoutePlan,
   defaults: DefaultRules | undefined,
 ): void {
-  if (!defaults || !('upgradeFrom' in instance.extraContext)) return;
+  if (!defaults || !instance.extraContext.upgradeFrom) return;
   if (plan.isExemptSolver) {
     if (!parents.some(({ access }) => access) && !isExemptSolver(instance)) reportExemptSolver(instance);
     return;

@@ -1,4 +1,5 @@
 // Tells which Services a route serves only behind access rules (backend/private-services.ts).
+import { defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { publishRouteService } from '../backend/private-services.js';
 import { namedService } from '../backend/service-refs.js';
 import { listOf } from '../common/fields.js';
@@ -10,9 +11,15 @@ export function publishServiceUses(instance: RouteInstance, parents: RouteParent
   if (plan.blocked) return publishRefusedServices(instance);
   const { item, extraContext } = instance;
   const mayHaveRules = Object.keys(item.metadata.annotations ?? {}).length > 0 || extraContext.externalAuth?.global;
+  const isPrivateByDefault =
+    plan.sites.some(({ hasDefaults }) => hasDefaults) &&
+    keepsPrivate(instance, routeSettings(instance, defaultRulesOfRoute(instance)));
   const isPrivate =
     (Boolean(mayHaveRules) && keepsPrivate(instance, routeSettings(instance))) ||
-    plan.sites.every(({ listener, restrictedBy }) => restrictedBy ?? verifiesClients(instance, parents, listener));
+    plan.sites.every(
+      ({ listener, restrictedBy, hasDefaults }) =>
+        restrictedBy ?? ((hasDefaults && isPrivateByDefault) || verifiesClients(instance, parents, listener)),
+    );
   for (const { service, filters } of plan.backends)
     if (service) publishRouteService(instance, service, isPrivate || Boolean(filters?.auth?.length));
 }

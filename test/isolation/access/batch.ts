@@ -166,7 +166,7 @@ export class Batch {
     installation.store.put(...earlier);
     await installation.start();
     installation.store.remove(...earlier);
-    await this.#write(true);
+    await this.#served(await this.#write(false));
     // The start does not wait for a provider.
     await installation.until("the providers' keys", () =>
       providers.every(
@@ -187,13 +187,17 @@ export class Batch {
 
   /** Stores the next step of every history, and waits until the endpoints that were written after it are served. */
   async #publishNext({ forcesReload = false } = {}): Promise<void> {
-    const { installation, network, options } = this;
+    const { installation, options } = this;
     this.#timeline.stored++;
-    const marker = await this.#write(forcesReload);
-    const call = { address: network.proxy, port: PORTS.http, host: 'marker.test', from: network.allowedClient };
-    await installation.until('the publication of a step', async () => (await send(call)).body === marker);
+    await this.#served(await this.#write(forcesReload));
     options.tally.add('publications');
     if ((await installation.counters()).isReloadPending) options.tally.add('publications while a reload was pending');
+  }
+
+  #served(marker: string): Promise<void> {
+    const { installation, network } = this;
+    const call = { address: network.proxy, port: PORTS.http, host: 'marker.test', from: network.allowedClient };
+    return installation.until('the publication of a step', async () => (await send(call)).body === marker);
   }
 
   /** Returns the name of the marker's new Pod. With `forcesReload`, a history reloads as often alone as in a batch. */

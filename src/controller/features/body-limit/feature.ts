@@ -108,7 +108,7 @@ function countedBodies(max: number): NewDefault {
   return {
     effect: `a body without a Content-Length, such as a git push or a gRPC stream, now gets a 413 above ${max} bytes`,
     step: 'raise the limit if clients send more',
-    closes: true,
+    closes: false,
   };
 }
 
