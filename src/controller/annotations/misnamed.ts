@@ -43,11 +43,13 @@ const PURPOSES = {
 /** Denies the unknown annotations of an Ingress. If it returns a rule, the caller must refuse all requests. */
 export function checkUnknownAnnotations(instance: Instance): UnreadRule[] {
   const { annotations } = instance.item.metadata;
+  const unknown = unknownKeys(annotations);
+  if (unknown.length === 0) return [];
   const misnamed = misnamedRules(annotations);
   for (const rule of misnamed.values()) rejectUnreadRule(instance, rule);
   denyUnknownKeys(
     instance,
-    unknownKeys(annotations).filter((key) => !misnamed.has(key)),
+    unknown.filter((key) => !misnamed.has(key)),
   );
   return [...misnamed.values()];
 }

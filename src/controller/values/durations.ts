@@ -10,8 +10,8 @@ export function millisecondsOf(duration: unknown): number | undefined {
   const text = String(duration);
   if (/^\d+$/.test(text)) return Number(text);
   if (!/^(\d+(us|ms|s|m|h|d) ?){1,6}$/.test(text)) return undefined;
-  const parts = [...text.matchAll(/(\d+)([a-z]+)/g)];
-  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS[unit] ?? 0), 0);
+  const parts = text.match(/\d+[a-z]+/g) ?? [];
+  return parts.reduce((sum, part) => sum + parseInt(part) * (UNITS[part.replace(/\d+/, '')] ?? 0), 0);
 }
 
 /** Undefined unless the duration has a unit, and is a whole number of seconds in the range. */
