@@ -167,10 +167,11 @@ describe('an Ingress stays served', () => {
     const name = 'w'.repeat(100);
     const paths = pathsTo(2500, () => 'web');
     const web = createdIn(2021, ingress('a', name, onHost([...paths, ['Prefix', '/own', 'web']])));
-    await withCheckedCluster([ingressClass, web], async (cluster) => {
+    const test = async (cluster) => {
       await cluster.store(createdIn(2020, ingress(longLabel('b'), longName('old').slice(0, 240), onHost(paths))));
       expect(await cluster.file('paths.map')).toContain(`a.test/own/ a_${name}_web_80\n`);
-    });
+    };
+    await withCheckedCluster([ingressClass, web], test, { hostOwnership: { grants: { 'a.test': ['*'] } } });
   });
 });
 

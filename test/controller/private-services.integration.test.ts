@@ -146,6 +146,17 @@ describe('a link', () => {
   });
 });
 
+it("is closed by a default rule that the shared Gateway's route inherits", async () => {
+  const serversOfLink = async (defaultAnnotations) => {
+    const objects = [...base, routed('office'), link(NAME), linking];
+    const files = await renderCluster(objects, { sharedGateway: 'ledger/edge', defaultAnnotations });
+    const sections = files.get('haproxy.cfg').split(/^(?=\w)/m);
+    return sections.find((one) => one.startsWith('backend wiki_web_link_80')).match(/^ +server /gm) ?? [];
+  };
+  expect(await serversOfLink({})).not.toEqual([]);
+  expect(await serversOfLink({ 'rendergate.dev/allow-source-range': '192.0.2.0/24' })).toEqual([]);
+});
+
 it('tells the upgrade check of each object that loses its link', async () => {
   const users = [
     hosted('wiki/plain', 'link'),

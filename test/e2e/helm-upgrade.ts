@@ -1,10 +1,11 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import type { V1Lease, V1PodList, V1Secret, V1Service } from '@kubernetes/client-node';
+import type { V1ConfigMap, V1Lease, V1PodList, V1Secret, V1Service } from '@kubernetes/client-node';
 import { CONFIG_SOURCE, parseConfigSource } from '../../src/app/accepted/config-source.js';
 import type { StoredQuarantine } from '../../src/render/protocol/objects.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from '../controller/gateway-objects.js';
+import { rule } from '../support/objects.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { imageOf } from './setup/images.js';
@@ -13,6 +14,7 @@ import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { checkingThroughout, createApplications, EXEMPT, expectServingAndDenying, unzip } from './setup/upgrades.js';
 import { watchWebhooks } from './setup/webhook-events.js';
+import { ingress } from './shop.js';
 
 const NAMESPACE = '--namespace=rendergate';
 const VALUES = [
@@ -102,6 +104,26 @@ export function describeHelmUpgrade(from: string): void {
       expect(await storedState(cluster)).toEqual(stateBefore);
     }
 
+    /** An Ingress with a path on the host of shop/plain. */
+    async function joinHost(cluster: TestCluster, namespace: string, ...flags: string[]): Promise<void> {
+      await cluster.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
+      const rules = [rule('plain.example.com', ['Prefix', `/${namespace}`, 'web'])];
+      await cluster.apply(ingress('guest', { metadata: { namespace }, spec: { rules } }), ...flags);
+    }
+
+    /** The guests have no Service, so a path that is theirs gets a 503. */
+    async function expectSharedWith(cluster: TestCluster, guests: string[]): Promise<void> {
+      await cluster.eventually(async () => {
+        const { data } = await cluster.get<V1ConfigMap>('configmap', 'adopted-hosts', NAMESPACE);
+        expect(data).toEqual({ 'plain.example.com': [...guests, 'shop'].join(' ') });
+      });
+      for (const guest of guests)
+        expect(await cluster.curl(address, `http://plain.example.com/${guest}`, '--head', '--no-fail')).toContain(
+          '503',
+        );
+      await expect(joinHost(cluster, 'late', '--dry-run=server')).rejects.toThrow('belongs to the namespaces');
+    }
+
     step('the release serves Ingresses, one of them from quarantine', async (cluster) => {
       const release = buildRelease(from);
       cluster.pushImage('rendergate:old', imageOf(release));
@@ -136,6 +158,7 @@ export function describeHelmUpgrade(from: string): void {
       await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);
       const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] });
       for (const object of [gatewayClass, gateway('shop', 'edge'), route]) await cluster.apply(object);
+      await joinHost(cluster, 'blog');
     });
 
     step('the upgrade fails no request, admits no bad Ingress and keeps the stored state', async (cluster) => {
@@ -143,9 +166,29 @@ export function describeHelmUpgrade(from: string): void {
       await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
     });
 
-    step('so does the rollback', async (cluster) => {
+    step('a shared host stays shared, also under another leader', async (cluster) => {
+      await expectSharedWith(cluster, ['blog']);
+      const { spec } = await cluster.get<V1Lease>('lease', 'rendergate', NAMESPACE);
+      const { items } = await cluster.get<V1PodList>('pods', NAMESPACE);
+      const leader = items.find(({ metadata }) => spec?.holderIdentity?.includes(metadata?.name ?? ''));
+      await cluster.kubectl(['delete', 'pod', leader?.metadata?.name ?? '', NAMESPACE]);
+      await cluster.kubectl(['annotate', 'ingress', 'plain', '-n', 'shop', 'rendergate.dev/cors-allow-origin-']);
+      await cluster.eventually(async () => {
+        expect(await cluster.curl(address, 'http://plain.example.com/', '--head')).not.toContain('new.example.com');
+      });
+      await cluster.kubectl(['rollout', 'status', 'deployment/rendergate', NAMESPACE, TIMEOUT]);
+      await expectSharedWith(cluster, ['blog']);
+    });
+
+    step('the rollback is as seamless', async (cluster) => {
       await expectSeamless(cluster, ['rollback', 'rendergate', '1'], 'old');
       await cluster.eventually(async () => expect(await reports(cluster)).toContain('rendergate.0'));
+    });
+
+    step('the next upgrade also adopts what was shared in between', async (cluster) => {
+      await joinHost(cluster, 'login');
+      await expectSeamless(cluster, UPGRADE, 'new');
+      await expectSharedWith(cluster, ['blog', 'login']);
     });
   });
 }

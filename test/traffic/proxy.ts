@@ -57,7 +57,7 @@ export function observe(files: Files, requests: readonly TestRequest[]): Promise
     const observations: Observation[] = [];
     for (const request of requests) {
       const local = portOf(request.port, request.isShared ? undefined : request.gateway);
-      observations.push(local === undefined ? {} : await send(request, local));
+      observations.push(local === undefined ? {} : await sendTo(request, local));
     }
     return observations;
   });
@@ -83,7 +83,7 @@ async function instrumented(config: string, ports: Map<string, number>): Promise
   return lines.join('\n');
 }
 
-function send(
+export function sendTo(
   { port, host, authority, target, method, headers, source }: TestRequest,
   local: number,
 ): Promise<Observation> {

@@ -2,7 +2,7 @@
 import type { Instance } from '../common/instance.js';
 import { reportNewDefault } from '../common/new-defaults.js';
 import { controllerOf } from '../foreign-policies/controllers.js';
-import { PREFIX } from '../values/prefixes.js';
+import { isOwn, PREFIX } from '../values/prefixes.js';
 import { rowOfKey } from './default-rules.js';
 
 /** @param reach What the rules did not apply to before. */
@@ -20,10 +20,13 @@ export function reportInheritedRules(instance: Instance, keys: string[], reach: 
 }
 
 export function reportExemptSolver(instance: Instance): void {
+  // Its Service may depend on one of them, such as backend-protocol.
+  const hasOwn = Object.keys(instance.item.metadata.annotations ?? {}).some(isOwn);
+  const loss = hasOwn ? ', and its annotations are ignored' : '';
   reportNewDefault(instance, {
-    effect: 'this ACME solver is exempt from the access rules in defaultAnnotations, so it takes only plain challenges',
+    effect: `this ACME solver is exempt from the access rules in defaultAnnotations, so it takes only plain challenges${loss}`,
     step: 'if it is no solver, give it an access rule of its own',
-    closes: false,
+    closes: hasOwn,
   });
 }
 

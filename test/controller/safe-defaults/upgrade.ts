@@ -1,6 +1,6 @@
 import { openCluster, stored } from '../cluster.js';
 
-function withAlias(object: object): object {
+export function withAlias(object: object): object {
   const { kind, type } = object as { kind: string; type?: string };
   return kind === 'Secret' && type === 'Opaque' ? { ...stored(object), alias: 'referencedSecrets' } : object;
 }

@@ -96,6 +96,33 @@ describe('a component with whenAnyPathExists', () => {
   });
 });
 
+describe('a component with whenPublished', () => {
+  const claim = component('claim', "<% if (item.spec.door) shared.publish('doors', renderSubject.name, 1); %>", {
+    group: 'doors',
+  });
+  const follower = component('follower', LINE, { consumes: ['doors'], whenPublished: ['doors'] });
+
+  it('runs only while its object publishes to the cell', async () => {
+    started(claim, follower);
+    const first = await render(site('a', { line: 1, door: true }), site('b', { line: 2 }));
+    expect(first).toMatchObject({ executed: 3, instances: 3, text: 'a 1\n' });
+    expect(await render(site('b', { line: 3 }))).toMatchObject({ executed: 1, instances: 3 });
+    expect(await render(site('b', { line: 3, door: true }))).toMatchObject({ executed: 2, text: 'a 1\nb 3\n' });
+    expect(await render(site('a', { line: 1 }))).toMatchObject({ executed: 1, instances: 3, text: 'b 3\n' });
+    const left = await render(gone('sites', 'shop', 'a'), gone('sites', 'shop', 'b'));
+    expect(left).toMatchObject({ executed: 0, instances: 0, nodes: 0, text: '' });
+  });
+
+  it('leaves no instance behind after a review', async () => {
+    started(claim, follower);
+    await render(site('a', { line: 1 }));
+    const change = site('a', { line: 1, door: true });
+    const review = { without: [], change, timeoutMs: 1_000, expiresAt: Date.now() + 60_000 };
+    expect((await thread.request('review', review)).render).toMatchObject({ unchanged: false, executed: 2 });
+    expect(await render()).toMatchObject({ executed: 0, instances: 1, text: '' });
+  });
+});
+
 it('a component may be called as a kind of read', async () => {
   const names = ['count', 'find', 'get', 'list', 'select', 'signature', 'values'];
   started(...names.map((name) => component(name, `<% resources.sites.find('shop', 'b'); %>${name} ${LINE}`)));
