@@ -31,6 +31,7 @@ function run(line: string, input = ''): Promise<CliResult> {
 write('intruder.yaml', documents(intruder));
 write('config.yaml', EXTENSION);
 write('wrong.yaml', '# Values\nextraContext:\n  hsts:\n    maxAge: soon\n');
+write('open.yaml', 'extraContext:\n  hostOwnership: { mode: none }\n');
 write('grants.yaml', 'extraContext:\n  hostOwnership: { mode: grants, grants: { web.test: [shop] } }\n');
 
 /** Each command with the arguments that it needs besides its configuration. */
@@ -77,7 +78,7 @@ it.each(LINES)('`%s` names the line of a wrong value, and the flag for a file of
 
 describe('chart values', () => {
   it.each(['review -f intruder.yaml --resources old', 'diff old new'])('decide the verdict of `%s`', async (line) => {
-    expect(await run(line)).toMatchObject({ code: 0 });
+    expect(await run(`${line} --values open.yaml`)).toMatchObject({ code: 0 });
     expect(await run(`${line} --values grants.yaml`)).toMatchObject({ code: 1 });
   });
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { type CheckedCluster, withCheckedCluster } from './checked-cluster.js';
 import { renderCluster, shippedWith } from './cluster.js';
+import { SHARED_HOSTS } from './host-ownership/objects.js';
 import { backendRef, deleted, gateway, gatewayClass, GATEWAY_GROUP, httpRoute } from './gateway-support.js';
 import { longLabel, longName, times } from './largest-objects.js';
 
@@ -18,7 +19,7 @@ async function linesWith(cluster: CheckedCluster, file: string, part: string): P
 }
 
 async function expectSameAsCold(cluster: CheckedCluster, objects: object[], file: string): Promise<void> {
-  const cold = await renderCluster(objects);
+  const cold = await renderCluster(objects, SHARED_HOSTS);
   expect((await cluster.file(file)) === cold.get(file)).toBe(true);
 }
 
@@ -33,25 +34,29 @@ describe('an Ingress', () => {
   const base = [ingressClass, ...service('a', 'web', 8000)];
 
   it('can fill its part of paths.map to the last character, also while another tenant has its paths', async () => {
-    await withCheckedCluster(base, async (cluster) => {
-      const length = async () => (await linesWith(cluster, 'paths.map', ' a_web_')).join('').length;
-      await cluster.store(withPaths('a', '/x'));
-      const last = '/x' + 'x'.repeat(LIMIT - (await length()));
-      const full = withPaths('a', last);
-      const older = withPaths('b', '/x');
-      const denial = { allowed: false, message: expect.stringContaining('spec.rules: the paths are too many') };
-      expect(await cluster.review(withPaths('a', `${last}x`))).toMatchObject(denial);
+    await withCheckedCluster(
+      base,
+      async (cluster) => {
+        const length = async () => (await linesWith(cluster, 'paths.map', ' a_web_')).join('').length;
+        await cluster.store(withPaths('a', '/x'));
+        const last = '/x' + 'x'.repeat(LIMIT - (await length()));
+        const full = withPaths('a', last);
+        const older = withPaths('b', '/x');
+        const denial = { allowed: false, message: expect.stringContaining('spec.rules: the paths are too many') };
+        expect(await cluster.review(withPaths('a', `${last}x`))).toMatchObject(denial);
 
-      await cluster.store(older);
-      expect(await cluster.review(withPaths('a', `${last}x`))).toMatchObject(denial);
-      expect(await cluster.review(withPaths('a', last, { 'from-to-www-redirect': 'true' }))).toMatchObject(denial);
-      await cluster.admit(full);
-      expect(await linesWith(cluster, 'paths.map', ' a_web_')).toHaveLength(1);
+        await cluster.store(older);
+        expect(await cluster.review(withPaths('a', `${last}x`))).toMatchObject(denial);
+        expect(await cluster.review(withPaths('a', last, { 'from-to-www-redirect': 'true' }))).toMatchObject(denial);
+        await cluster.admit(full);
+        expect(await linesWith(cluster, 'paths.map', ' a_web_')).toHaveLength(1);
 
-      await cluster.store(deleted(older));
-      expect(await length()).toBe(LIMIT);
-      await expectSameAsCold(cluster, [...base, full], 'paths.map');
-    });
+        await cluster.store(deleted(older));
+        expect(await length()).toBe(LIMIT);
+        await expectSameAsCold(cluster, [...base, full], 'paths.map');
+      },
+      SHARED_HOSTS,
+    );
   });
 
   it("is denied for solver paths that fit only while another tenant's are served", async () => {
@@ -63,13 +68,17 @@ describe('an Ingress', () => {
       const spec = { rules: [rule(host, ...half.map((path) => ['Exact', path, 'web'] as const))] };
       return createdIn(2020, ingress('b', `web-${index}`, spec));
     });
-    await withCheckedCluster([...base, ...older], async (cluster) => {
-      const solver = ingress('a', 'web', { rules });
-      expect((await cluster.review(solver)).message).toContain('spec.rules: the paths are too many');
-      // As after an upgrade from a release that admitted it.
-      await cluster.store(solver);
-      expect(await linesWith(cluster, 'paths.map', ' a_web_web_')).toHaveLength(1);
-    });
+    await withCheckedCluster(
+      [...base, ...older],
+      async (cluster) => {
+        const solver = ingress('a', 'web', { rules });
+        expect((await cluster.review(solver)).message).toContain('spec.rules: the paths are too many');
+        // As after an upgrade from a release that admitted it.
+        await cluster.store(solver);
+        expect(await linesWith(cluster, 'paths.map', ' a_web_web_')).toHaveLength(1);
+      },
+      SHARED_HOSTS,
+    );
   });
 });
 

@@ -149,7 +149,7 @@ describe.each([{}, { hostOwnership: { mode: 'first' } }])('with the settings %j'
 
       it('do not run their backends', async () => {
         const moreRoutes = 4;
-        const templatesPerRoute = 'hostOwnership' in settings ? 4 : 3;
+        const templatesPerRoute = 4;
         expect(await growth(make([...listeners, allowing(onNewPort)]))).toBe(templatesPerRoute * moreRoutes);
       });
     });

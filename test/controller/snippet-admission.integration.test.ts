@@ -3,6 +3,7 @@ import { manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
 import { backendLines } from './checked-cluster.js';
 import { openCluster, renderCluster } from './gateway-support.js';
+import { SHARED_HOSTS } from './host-ownership/objects.js';
 import { rule } from '../support/objects.js';
 import { baseObjects, type Options, site } from './snippet-objects.js';
 
@@ -13,7 +14,7 @@ const STORED = [
   site('foreign', { namespace: 'blog' }),
 ];
 
-const cluster = await openCluster([...baseObjects(8080), ...STORED]);
+const cluster = await openCluster([...baseObjects(8080), ...STORED], SHARED_HOSTS);
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 async function denialOf(object: object): Promise<string> {

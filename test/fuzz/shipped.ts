@@ -3,7 +3,8 @@
  *
  * Random histories of the shipped configuration, with Ingresses and with valid and damaged Gateway API objects. A warm
  * render must equal a cold one and a rebased review a new one, no template may throw a JavaScript error, and
- * no route may be quarantined. With --every-field, each field of the Gateway API objects gets each wrong value once.
+ * no route may be quarantined, unless it would take another namespace's host.
+ * With --every-field, each field of the Gateway API objects gets each wrong value once.
  */
 import { parseArgs } from 'node:util';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
@@ -25,6 +26,7 @@ import { recordingContext } from './recording-host.js';
 
 const STEPS = 60;
 const COLD_EVERY = 10;
+const TAKES_HOST = /would take \S+ from the namespace/;
 
 const tally = { damaged: 0, compared: 0, rebased: 0, withRoutes: 0, failures: 0 };
 const triedFields = new Set<string>();
@@ -118,7 +120,9 @@ function store(renderer: Renderer, changes: readonly ObjectChange[]): boolean {
   renderer.stores.apply(changes);
   const reply = renderer.reconcile({ timeoutMs: undefined });
   if (reply.kind !== 'rendered') throw failure(reply);
-  const wrong = reply.quarantined.find(({ alias, reason }) => alias.endsWith('routes') || /\w+Error: /.test(reason));
+  const wrong = reply.quarantined.find(
+    ({ alias, reason }) => (alias.endsWith('routes') && !TAKES_HOST.test(reason)) || /\w+Error: /.test(reason),
+  );
   if (wrong) throw failure(wrong.faults);
   renderer.accept(reply.render);
   return reply.quarantined.length === 0;

@@ -39,7 +39,7 @@ export const DOUBTFUL = {
     'extraContext.hsts.maxAge has no effect unless extraContext.hsts.enabled is true',
     'extraContext.proxyProtocol.networks has no effect unless extraContext.proxyProtocol.enabled is true',
     'extraContext.tracing.samplePercent has no effect without extraContext.tracing.endpoint',
-    'extraContext.hostOwnership.grants has no effect unless extraContext.hostOwnership.mode is first or grants',
+    'extraContext.hostOwnership.grants has no effect unless extraContext.hostOwnership.mode is adopt, first or grants',
     'extraContext.trustedProxies has 203.0.113.7/2, which has host bits',
     'extraContext.defaults["timeout server"] has no unit, so it is 3000000 ms',
     'extraContext.defaults["timeout client"] has no unit, so it is 300 ms',

@@ -77,7 +77,7 @@ function leavesOf({ properties, default: byDefault }: SwitchSchema, path: readon
 function messageFor(name: string, { type }: SwitchSchema, values: readonly string[] | undefined): string {
   const choices = values ?? (type === 'boolean' ? ['true'] : undefined);
   if (choices === undefined) return `has no effect without ${name}; set that, or remove this field`;
-  return `has no effect unless ${name} is ${choices.join(' or ')}; set that, or remove this field`;
+  return `has no effect unless ${name} is ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(choices)}; set that, or remove this field`;
 }
 
 function isDecided(given: unknown, rule: SwitchRule): boolean {

@@ -48,7 +48,9 @@ export function takeovers(changed: ReadonlyMap<string, ChangedInstance>): Readon
       if (denial?.takeover === undefined) continue;
       const { cell, key, by } = denial.takeover;
       const blamed = instanceKey(by);
-      if (faults.has(blamed) || !changed.has(blamed)) continue;
+      const known = faults.get(blamed)?.fault.reason;
+      // The order of the changed instances differs between a warm and a rebased render.
+      if (!changed.has(blamed) || (known !== undefined && known <= denial.reason)) continue;
       if (!before?.publications.some((one) => one.cell === cell && one.key === key)) continue;
       const error = new FieldFault(denial.field, denial.reason, denial);
       faults.set(blamed, { fault: faultOf(error, undefined, by, undefined, true), holder: instance.subject.findKey });

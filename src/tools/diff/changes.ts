@@ -34,6 +34,7 @@ export interface TreeChanges {
 /**
  * The oldest object wins a conflict, but files rarely have a creationTimestamp. An existing object without one counts as
  * newer than those with one, as in `review`, and an object that the change creates is newer still.
+ * The shipped templates know the first year (features/host-ownership/claims.ts).
  */
 const EXISTING = '9998-01-01T00:00:00Z';
 const CREATED = '9999-01-01T00:00:00Z';

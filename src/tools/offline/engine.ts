@@ -65,6 +65,8 @@ export class Engine {
   readonly host: RenderHost;
   /** The Events of the renders that the reconcile loop accepted. */
   readonly events: ObjectEvent[] = [];
+  /** The reconcile loop does not run then. */
+  #isUnchecked = false;
   /** The status patches of the accepted render, by `refKey`. */
   readonly statuses = new Map<string, StatusNews>();
   /** The objects that the accepted render leaves out or replaces. */
@@ -135,7 +137,11 @@ export class Engine {
   /** Stores the `records`, as the server's watch would deliver them. */
   async readBack(): Promise<void> {
     const changed = (await this.records()).filter((record) => this.cluster.get(record)?.text !== record.text);
-    if (changed.length > 0) await this.store(changed);
+    if (changed.length === 0) return;
+    if (!this.#isUnchecked) return this.store(changed);
+    this.cluster.apply(changed);
+    await this.host.request('store', { changes: changed });
+    await this.acceptUnchecked();
   }
 
   /** Renders the stored objects, without those in quarantine. */
@@ -149,6 +155,7 @@ export class Engine {
 
   /** Renders and accepts the stored objects without a check, instead of `start`. Throws UsageError if the render fails. */
   async acceptUnchecked(): Promise<void> {
+    this.#isUnchecked = true;
     const reply = await this.render();
     if (reply.kind === 'stopped' && reply.again !== undefined) return this.acceptUnchecked();
     if (reply.kind !== 'rendered') {

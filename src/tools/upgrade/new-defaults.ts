@@ -82,11 +82,15 @@ async function effectsOn(
 ): Promise<Effects> {
   const extraContext = { ...config.extraContext, [NEW_DEFAULTS.setting]: NEW_DEFAULTS.release };
   const withKeys = await assumeKeys({ ...config, extraContext });
-  return withEngine({ ...withKeys, ...inputs, cluster, isUnchecked: true }, async (engine) => ({
-    closed: linesOf(engine, NEW_DEFAULTS.closedReason),
-    changed: linesOf(engine, NEW_DEFAULTS.changedReason),
-    adopted: adoptsHosts(config) ? await adoptedLines(engine) : [],
-  }));
+  return withEngine({ ...withKeys, ...inputs, cluster, isUnchecked: true }, async (engine) => {
+    // Some hosts get their owner only once the wildcard above them is adopted.
+    await engine.readBack();
+    return {
+      closed: linesOf(engine, NEW_DEFAULTS.closedReason),
+      changed: linesOf(engine, NEW_DEFAULTS.changedReason),
+      adopted: adoptsHosts(config) ? await adoptedLines(engine) : [],
+    };
+  });
 }
 
 function linesOf({ events }: Engine, wanted: string): string[] {

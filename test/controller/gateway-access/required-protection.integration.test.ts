@@ -11,6 +11,7 @@ import {
 } from '../../support/objects.js';
 import { withCheckedCluster } from '../checked-cluster.js';
 import { backendRef, gatewayClass, HTTP_LISTENER, prefixRule } from '../gateway-objects.js';
+import { SHARED_HOSTS } from '../host-ownership/objects.js';
 import { passthroughListener, tcpListener } from '../streams/objects.js';
 import { edge, own, parent, route, users } from './objects.js';
 
@@ -69,7 +70,12 @@ async function exposedBy(cluster, object) {
 }
 
 const withStored = (objects, test, settings = {}) =>
-  withCheckedCluster([...base, ...objects], test, { requiredProtection, configBackend: true, ...settings });
+  withCheckedCluster([...base, ...objects], test, {
+    ...SHARED_HOSTS,
+    requiredProtection,
+    configBackend: true,
+    ...settings,
+  });
 
 describe('a new object', () => {
   const url = `http://${WIKI}/`;

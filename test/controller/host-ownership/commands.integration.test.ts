@@ -89,6 +89,13 @@ it('migrate prints those grants, and blocks no Ingress for them', async () => {
   expect(code).toBe(0);
 });
 
+it('the upgrade check names a solver that loses its host once the wildcard above it is adopted', async () => {
+  const solver = manifest('blog/solver', `${SHOP}/.well-known/acme-challenge/token`);
+  const objects = [manifest('blog/any', '*.example.com'), web, solver];
+  const { stdout } = await rendergate(['upgrade-check', '--resources', tree(objects)]);
+  expect(stdout).toMatch(/close these objects.*\n {2}ingresses blog\/solver: /);
+});
+
 it('the upgrade check stops for an object that would be closed, until that is accepted', async () => {
   const solver = manifest('blog/solver', `${SHOP}/.well-known/acme-challenge/token`);
   const open = await rendergate(['upgrade-check', '--resources', tree(shared)]);

@@ -4,6 +4,8 @@ import { http, sharedGateway } from '../listener-set-objects.js';
 import { passthroughListener, tcpListener } from '../streams/objects.js';
 
 export const FIRST = { hostOwnership: { mode: 'first' } };
+/** For tests in which namespaces join each other's hosts. */
+export const SHARED_HOSTS = { hostOwnership: { mode: 'none' } };
 export const SHOP = 'shop.example.com';
 export const EDGE = { namespace: 'infra', name: 'edge' };
 

@@ -294,7 +294,7 @@ it('a change executes as many instances with 200 routes as with 6, and keeps the
   await withStored(pairs(3), async () => {
     const small = await measure();
     // An added route also updates attachedRoutes.
-    expect(small).toEqual([3, 3, 4, 4]);
+    expect(small).toEqual([5, 5, 6, 6]);
     await withStored(pairs(100), async () => expect(await measure()).toEqual(small));
   });
 }, 60_000);

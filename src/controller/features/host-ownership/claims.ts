@@ -40,10 +40,12 @@ export function wildcardsAbove(host: string): string[] {
 const ADOPTED = '!';
 const LATE = '~~';
 /** Without a creation time, an object that delegates a host comes before the others, which may be its delegates. */
-const DELEGATING = '}';
+const DELEGATING = '9997';
+/** `rendergate diff` gives this year to such objects in its old tree. */
+const UNDATED = /^(?:~ |9998-)/;
 
 export function hasAge(claim: Rank): boolean {
-  return !/^[~}]+ /.test(claim);
+  return !/^(?:9997)?~+ /.test(claim);
 }
 
 export function isAdopted(claim: Rank): boolean {
@@ -73,7 +75,7 @@ export function claimHosts(instance: Instance, hosts: string[], { recorded, list
   const wildcards: [string, Rank][] = [];
   if (recorded.length > 0) shared.publish('as delegate', key, recorded);
   const delegated = new Set(recorded);
-  const delegating = new Set(hasAge(key) ? [] : delegations.map(({ host }) => host));
+  const delegating = new Set(UNDATED.test(key) ? delegations.map(({ host }) => host) : []);
   for (const host of hosts) {
     if (delegated.has(host)) continue;
     const entry = entryOf(list, host);

@@ -96,7 +96,7 @@ function httpPrefix(match: Optional<HttpMatch>): string {
 
 function grpcPrefix(match: Optional<HttpMatch>): string {
   const { type, service } = (match as Optional<GrpcMatch>)?.method ?? {};
-  return service && type !== 'RegularExpression' ? `/${service}/` : '/';
+  return typeof service === 'string' && service && type !== 'RegularExpression' ? `/${service}/` : '/';
 }
 
 /** The namespaces of a route's parent and of that parent's Gateway. */
