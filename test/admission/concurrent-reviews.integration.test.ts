@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ConcurrentReviews } from '../../src/admission/concurrent-reviews.js';
 import { loadConfig } from '../../src/config/load-config.js';
-import { gateway, gatewayClass, httpRoute, openCluster, prefixRule } from '../controller/gateway-support.js';
+import { gateway, gatewayClass, httpRoute, openCluster, prefixRule, stored } from '../controller/gateway-support.js';
+import { at, site } from '../controller/host-ownership/objects.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { component, renderConfig } from '../support/render-config.js';
@@ -23,6 +24,8 @@ describe('concurrent creates of Ingresses', () => {
         name: 'web',
         text: JSON.stringify(service(namespace, 'web')[0]),
       })),
+      // The first hosts of a namespace in a domain compete for its claim, and are rendered twice.
+      stored(site('alpha/first', 0, ['first.test'])),
     ];
     world = await openRooted({
       config: loadConfig(SHIPPED_CONFIG),
@@ -32,11 +35,15 @@ describe('concurrent creates of Ingresses', () => {
   });
   afterAll(() => world.close());
 
-  async function create(namespace: string, host: string, dryRun = false): Promise<Posted['warnings']> {
+  function send(namespace: string, host: string, dryRun = false): Promise<Posted> {
     const name = `web-${++created}`;
     const object = ingress(namespace, name, { rules: [rule(host, ['Prefix', '/', 'web'])] });
     const kind = { group: 'networking.k8s.io', version: 'v1', kind: 'Ingress' };
-    const reply = await postRequest(world, { kind, namespace, name, operation: 'CREATE', dryRun, object });
+    return postRequest(world, { kind, namespace, name, operation: 'CREATE', dryRun, object });
+  }
+
+  async function create(namespace: string, host: string, dryRun = false): Promise<Posted['warnings']> {
+    const reply = await send(namespace, host, dryRun);
     expect(reply).toMatchObject({ allowed: true, checkerRuns: 1 });
     return reply.warnings;
   }
@@ -46,11 +53,10 @@ describe('concurrent creates of Ingresses', () => {
     ['beta', 'b.test', 'alpha', 'b.test'],
     ['alpha', '*.c.test', 'beta', 'www.c.test'],
     ['beta', 'www.d.test', 'alpha', '*.d.test'],
-  ])('of %s %s and %s %s warn the author who is admitted second', async (one, oneHost, other, otherHost) => {
-    const admitted: string[] = [];
-    const send = async (namespace, host) => admitted.push((await create(namespace, host)).join());
-    await Promise.all([send(one, oneHost), send(other, otherHost)]);
-    expect(admitted).toEqual(['', expect.stringContaining(oneHost.replace(/^(\*|www)\./, ''))]);
+  ])('of %s %s and %s %s admit only one of them', async (one, oneHost, other, otherHost) => {
+    const replies = await Promise.all([send(one, oneHost), send(other, otherHost)]);
+    const messages = replies.map(({ message }) => message).sort();
+    expect(messages).toEqual(['', expect.stringContaining('clashes with a change that was admitted')]);
   });
 
   it('warn all but one of many authors of one host', async () => {
@@ -73,7 +79,8 @@ describe('concurrent creates of Ingresses', () => {
 it('renders concurrent routes of one Gateway once each and shares their checks, although its status counts them', async () => {
   let gate = Promise.resolve();
   const check = jest.fn(() => gate.then(() => PASSED));
-  const objects = [gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web')];
+  const owner = httpRoute('shop', 'owner', { hostnames: ['shop.test'], rules: [prefixRule('/', 'web')] }, at(0));
+  const objects = [gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web'), owner];
   const { world } = await openCluster(objects, {}, new ScriptedChecker(check));
   const review = jest.spyOn(world.runtime.host, 'review');
   const kind = { group: 'gateway.networking.k8s.io', version: 'v1', kind: 'HTTPRoute' };
@@ -83,7 +90,7 @@ it('renders concurrent routes of one Gateway once each and shares their checks, 
   };
   await create('first');
   gate = until(() => review.mock.calls.length === 21).then(() => undefined);
-  const replies = await Promise.all(Array.from({ length: 20 }, (_, at) => create(`web-${at}`))).finally(() =>
+  const replies = await Promise.all(Array.from({ length: 20 }, (_, i) => create(`web-${i}`))).finally(() =>
     world.close(),
   );
   expect(replies.filter(({ reason }) => reason !== 'passed')).toEqual([]);

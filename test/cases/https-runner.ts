@@ -1,4 +1,4 @@
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { ingress, rule } from '../support/objects.js';
@@ -56,7 +56,7 @@ class HttpsRun {
 
   async run(): Promise<string[]> {
     const { world } = this;
-    if (!world.case.duringFirstRender) await this.started();
+    if (!world.case.duringFirstRender) await this.server.readBack();
     this.runsBefore = world.shim.runs();
     const reviews = world.case.reviews.filter((review) => review.runners?.includes('https') ?? true);
     const judged = world.case.parallel ? await this.runAtOnce(reviews) : await this.runInOrder(reviews);
@@ -65,13 +65,6 @@ class HttpsRun {
       failures.map((failure) => `review ${index + 1}: ${failure}`),
     );
     return [...numbered, ...(await this.judgeEnd(judged.map(({ answer }) => answer)))];
-  }
-
-  /** The server reads its list of adopted hosts back, and that reconcile must not pass for the one of a stored change. */
-  private async started(): Promise<void> {
-    const { revision } = await this.server.published();
-    if (existsSync(join(this.server.current, 'host-delegates.yaml')))
-      await this.server.reconciledAfter(Number(revision));
   }
 
   private async runInOrder(reviews: readonly CaseReview[]): Promise<Judged[]> {

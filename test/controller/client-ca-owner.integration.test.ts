@@ -1,6 +1,7 @@
 import { ec, pairOf } from '../support/x509-builder.js';
 import { backendLines } from './checked-cluster.js';
 import { type GatewayCluster, openCluster, referenceGrant } from './gateway-support.js';
+import { SHARED_HOSTS } from './host-ownership/objects.js';
 import { ingress, ingressClass, rule, secret } from '../support/objects.js';
 import { tlsIngress } from './tls-objects.js';
 
@@ -30,7 +31,7 @@ let cluster: GatewayCluster;
 const crtList = async () => (await cluster.files()).get('crt-list.txt');
 
 it("another namespace's Ingress cannot set the client CA of a host, or keep its owner from setting one", async () => {
-  cluster = await openCluster(objects);
+  cluster = await openCluster(objects, SHARED_HOSTS);
   expect((await cluster.review(newcomer)).warnings.join(' ')).toContain('only the namespace of shop/web');
   await cluster.store(newcomer);
   expect(await crtList()).not.toContain('ca-file');

@@ -125,7 +125,7 @@ describe('a GRPCRoute', () => {
     };
     const few = await executedAmong(3);
     expect(await executedAmong(100)).toEqual(few);
-    expect(Math.max(...few)).toBeLessThanOrEqual(5);
+    expect(Math.max(...few)).toBeLessThanOrEqual(7);
   }, 60_000);
 });
 

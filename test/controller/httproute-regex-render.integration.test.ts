@@ -83,9 +83,9 @@ describe('regular expressions', () => {
   });
 
   it.each(['/.*\\.js', '/app/.*', '/[a-z]+/admin'])(
-    'warns that %s takes requests from a longer prefix',
+    'denies %s, which takes requests from a protected longer prefix',
     async (value) => {
-      expect((await review(onPath(value))).warnings).toMatch(/shop\/admin: .* without the /);
+      expect((await review(onPath(value))).message).toMatch(/shop\/admin/);
     },
   );
 
@@ -122,7 +122,7 @@ describe('a listener with a hostname', () => {
     await cluster.store(named('a'));
     expect(await keyOfDocs()).toBe('');
     // Only the first such route moves the others.
-    expect((await review(named('b'))).executed).toBe(first.executed - 2);
+    expect((await review(named('b'))).executed).toBe(first.executed - 4);
     await cluster.store(deleted(named('a')));
     expect(await keyOfDocs()).toBe('=b.test');
   });

@@ -61,7 +61,7 @@ describe('beside a passthrough Ingress', () => {
 
   it.each([
     ['its new name', site('shop/new', 2, [HOST], { ...on, ...ranges })],
-    ['its new name with other ranges', site('shop/new', 2, [HOST], { ...on, ...narrower })],
+    ['its new name with wider ranges', site('shop/new', 2, [HOST], { ...on, 'allow-source-range': '192.0.0.0/16' })],
     ['a path with the same ranges', site('shop/new', 2, [`${HOST}/admin`], ranges)],
   ])('%s is admitted, and passthrough goes on', (_, object) =>
     whileStored(cluster, [old], async () => {
@@ -71,6 +71,12 @@ describe('beside a passthrough Ingress', () => {
       });
     }),
   );
+
+  it('its new name with narrower ranges is denied, because the old one would bypass them', () =>
+    whileStored(cluster, [old], async () => {
+      const { message } = await cluster.review(site('shop/new', 2, [HOST], { ...on, ...narrower }));
+      expect(message).toContain('shop/old');
+    }));
 
   it.each([
     ['a path with other ranges', site('shop/new', 2, [HOST, `${HOST}/admin`], narrower)],

@@ -9,9 +9,9 @@ const BAD = { 'timeout-server': '5 parsecs' };
 const base = [ingressClass, ...service('a', 'web', 9000), ...service('b', 'web', 9001)];
 const site = (namespace: string, name: string, annotations = {}) =>
   ingress(namespace, name, { rules: [rule(`${name}.${namespace}.test`, ['Prefix', '/', 'web'])] }, annotations);
-/** The rules of these name a file, a server or a table of their namespace. */
+/** The rules of these name a file, a server or a table of their namespace, or need a filter, which a profile cannot have. */
 const examples = ANNOTATION_ROWS.filter(
-  ({ name }) => !/^(canary|auth-|proxy-ssl|config-backend|server-alias|rate-limit-key-)/.test(name),
+  ({ name }) => !/^(canary|auth-|proxy-ssl|config-backend|server-alias|rate-limit-key-|body-size-max)/.test(name),
 );
 
 async function open(objects: object[], extraContext = {}, spec = {}) {

@@ -55,6 +55,7 @@ describe('what is printed to uninstall', () => {
     expect(stored).toEqual([
       'Lease gate/rendergate',
       'ConfigMap gate/rendergate-applied',
+      'ConfigMap gate/adopted-hosts',
       ...['tls', 'quarantine', 'stream'].map((name) => `Secret gate/rendergate-${name}`),
     ]);
     expect(removed.at(0)).toBe('ValidatingWebhookConfiguration /rendergate');

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
@@ -50,6 +50,8 @@ export interface ServeProcess {
   get(path: string): Promise<{ readonly status: number; readonly text: string }>;
   /** Resolves when the first render is published. */
   published(): Promise<LogLine>;
+  /** For a first start on files: resolves when the adopted hosts are read back, which `reconciledAfter` would take for a change. */
+  readBack(): Promise<void>;
   /** Newest revision of the log; -1 when nothing was reconciled yet. */
   revision(): number;
   /** Resolves with the first finished reconcile of a newer revision. */
@@ -123,6 +125,10 @@ function describe(child: ChildProcess, log: LogLines, line: LogLine, options: Se
     post: (review, timeout) => send({ path: validatePath(timeout), body: JSON.stringify(review) }),
     get: (path) => getPlain(host, healthPort, path),
     published: () => log.wait((entry) => entry['msg'] === 'published'),
+    readBack: async () => {
+      const first = await server.published();
+      if (existsSync(`${server.current}/host-delegates.yaml`)) await server.reconciledAfter(revisionOf(first));
+    },
     revision: () => Math.max(-1, ...log.lines.filter(isReconcile).map(revisionOf)),
     reconciledAfter: (revision) => log.wait((entry) => isReconcile(entry) && revisionOf(entry) > revision),
     kill: () => void child.kill('SIGKILL'),

@@ -108,7 +108,7 @@ describe('SIGKILL', () => {
 describe('a manifest that is half written', () => {
   it('counts as it was until it is whole, and a warning names it', async () => {
     const server = await serve();
-    await server.published();
+    await server.readBack();
     const before = readRelease(release());
     expect(before).toContain('stored.example.com');
     const changed = JSON.stringify(ingress('stored', { host: 'moved.example.com' }));

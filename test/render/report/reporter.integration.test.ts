@@ -1,6 +1,7 @@
 import { beforeAll, expect, it } from '@jest/globals';
 import { deleted, openCluster } from '../../controller/cluster.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from '../../controller/gateway-objects.js';
+import { SHARED_HOSTS } from '../../controller/host-ownership/objects.js';
 import { ingress, ingressClass, rule, service } from '../../support/objects.js';
 import { drain } from '../../tools/live/reported-view.js';
 
@@ -24,7 +25,7 @@ async function changedBy(...objects) {
 
 beforeAll(async () => {
   const services = ['shop', 'blog', 'large'].flatMap((namespace) => service(namespace, 'web', 8080));
-  cluster = await openCluster([ingressClass, gatewayClass, ...services, site('blog', 'news')]);
+  cluster = await openCluster([ingressClass, gatewayClass, ...services, site('blog', 'news')], SHARED_HOSTS);
   await changedBy(site('shop', 'web'));
 });
 
