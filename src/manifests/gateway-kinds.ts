@@ -17,14 +17,15 @@ export function gatewayFamily(watched: readonly WatchedResource[]): readonly Wat
 }
 
 /**
- * The shipped configuration watches Namespaces and ConfigMaps only because a Gateway can refer to one.
+ * The shipped configuration watches Namespaces and ConfigMaps only because a Gateway can refer to one, and for its own records.
  * Most are unrelated to routing, so they are read as leniently as kinds that are not watched.
  */
 export function isSupporting(resource: WatchedResource, watched: readonly WatchedResource[]): boolean {
   return (
     !resource.review &&
     ['Namespace', 'ConfigMap'].includes(resource.kind) &&
-    watched.some((other) => gatewayKindOf(other) !== undefined && resource.requires?.includes(other.alias))
+    (resource.renderedIn !== undefined ||
+      watched.some((other) => gatewayKindOf(other) !== undefined && resource.requires?.includes(other.alias)))
   );
 }
 

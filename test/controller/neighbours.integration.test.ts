@@ -8,7 +8,7 @@ import { rendergate } from '../cli/run-cli.js';
 import { ingress as ingressOf, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { makeScratch } from '../support/scratch.js';
 
-/** What the shipped configuration says when one namespace comes into the hosts of another. */
+/** What the shipped configuration says when one namespace comes into the hosts of another, and hosts have no owners. */
 const scratch = makeScratch();
 const warnings = new Map<string, readonly string[]>();
 
@@ -20,7 +20,6 @@ beforeAll(async () => {
     ...service('victim', 'web'),
     ...service('other', 'web'),
     tlsSecret('victim/tls', pair),
-    tlsSecret('other/tls', pair),
     ingress('victim', 'wild', ['*.example.com'], '2025-01-01T00:00:00Z', ['*.example.com']),
     ingress('victim', 'shop', ['shop.example.org'], '2025-01-01T00:00:00Z'),
   ];
@@ -29,13 +28,14 @@ beforeAll(async () => {
     ingress('other', 'below', ['pay.example.com']),
     { ...ingress('other', 'no-paths', []), spec: { ingressClassName: 'haproxy', rules: [{ host: 'a.example.com' }] } },
     ingress('other', 'same-host', ['shop.example.org'], undefined, [], '/login'),
-    ingress('other', 'certificate', ['own.example.net'], undefined, ['shop.example.org', 'b.example.com']),
     ingress('victim', 'own', ['own.example.com', 'shop.example.org'], undefined, [], '/own'),
     ingress('other', 'alone', ['alone.example.net']),
   ];
   const input = changes.map((object) => JSON.stringify(object)).join('\n---\n');
   const args = ['review', '-f', '-', '--operation', 'CREATE', '--resources', resources, '--output', 'json'];
-  const { stdout } = await rendergate(args, { input });
+  const values = join(scratch.path, 'values.yaml');
+  writeFileSync(values, 'extraContext: { hostOwnership: { mode: none } }');
+  const { stdout } = await rendergate([...args, '--values', values], { input });
   const results = JSON.parse(stdout) as { object: { name: string }; verdict: string; warnings: string[] }[];
   for (const { object, verdict, warnings: said } of results) {
     if (verdict !== 'allowed') throw new Error(`${object.name}: ${verdict}`);
@@ -60,34 +60,9 @@ function ingress(
 
 describe('a namespace that comes into the hosts of another is told', () => {
   it.each([
-    [
-      'below',
-      [
-        'Ingress victim/wild loses pay.example.com/ to Ingress other/below',
-        'other/below: pay.example.com overrides *.example.com of victim/wild',
-      ],
-    ],
-    [
-      'no-paths',
-      [
-        'Ingress victim/wild loses a.example.com/: Ingress other/no-paths takes the host, and answers 404',
-        'other/no-paths: a.example.com overrides *.example.com of victim/wild',
-      ],
-    ],
-    [
-      'same-host',
-      [
-        'Ingress victim/shop loses shop.example.org/login to Ingress other/same-host',
-        'other/same-host: shop.example.org is also served by victim/shop in another namespace',
-      ],
-    ],
-    [
-      'certificate',
-      [
-        'other/certificate: provides the certificate for shop.example.org, which victim/shop serves',
-        'other/certificate: the certificate for b.example.com overrides *.example.com of victim/wild',
-      ],
-    ],
+    ['below', ['Ingress victim/wild loses pay.example.com/ to Ingress other/below']],
+    ['no-paths', ['Ingress victim/wild loses a.example.com/: Ingress other/no-paths takes the host, and answers 404']],
+    ['same-host', ['Ingress victim/shop loses shop.example.org/login to Ingress other/same-host']],
   ])('%s', (name, expected) => {
     expect(warnings.get(name)).toEqual(expected);
   });

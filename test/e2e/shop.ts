@@ -196,7 +196,7 @@ export async function openShop(values: readonly (readonly [readonly string[], un
     await server.stop();
     scratch.remove();
   };
-  await server.published().catch(async (error: unknown) => {
+  await server.readBack().catch(async (error: unknown) => {
     await close();
     throw error;
   });
