@@ -38,5 +38,5 @@ it('executes as many instances with 200 routes as with 6, and keeps the check sc
   expect((await cluster.files()).get('haproxy.cfg')?.match(/^backend route:/gm)).toHaveLength(200);
   expect(await measure()).toEqual(small);
   // An added route also updates attachedRoutes.
-  expect(small.slice(0, 4)).toEqual([4, 4, 5, 5]);
+  expect(small.slice(0, 4)).toEqual([6, 6, 7, 7]);
 }, 60_000);

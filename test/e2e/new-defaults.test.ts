@@ -90,7 +90,8 @@ it.each(SEEDS)('cluster %d', async (seed) => {
   const closed = namedIn(report, 'close');
   const changed = [...closed, ...namedIn(report, 'change')];
   const unnamed = REQUESTS.flatMap((request, index) => {
-    const [old, now] = [before[index], after[index]];
+    const old = before[index];
+    const now = after[index];
     if (old.service === undefined) return [];
     seen.served++;
     if (old.service === now.service && old.certificate === now.certificate) return [];
