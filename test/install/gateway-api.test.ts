@@ -88,6 +88,9 @@ describe('Gateway API in an extension of the shipped configuration', () => {
         'canary.map',
         'canary-patterns.map',
         'passthrough.map',
+        'reserved-hosts.map',
+        'reserved-wildcards.map',
+        'host-delegates.yaml',
         'crt-list.txt',
       ]);
       expect(world.runtime.coordinator.quarantined).toEqual([]);

@@ -48,14 +48,15 @@ export function changedChoice(random: Random, choice: Choice): Choice {
 
 function valuesOf(choice: Choice): object {
   const { isShared, certificate, defaultCertificate, className, hasGatewayClass, grant } = choice;
-  const grants = grant && { hostOwnership: { mode: 'grants', grants: { [grant]: ['shop'] } } };
+  // Without a grant, the namespaces take requests from each other.
+  const hostOwnership = grant ? { mode: 'grants', grants: { [grant]: ['shop'] } } : { mode: 'none' };
   return {
     ingressClass: { create: className !== undefined, name: className },
     gatewayClass: { create: hasGatewayClass },
     sharedGateway: { create: isShared, listenerSets: true, certificateRefs: certificate && [{ name: certificate }] },
     extraContext: {
       ...PROXY_SETTINGS,
-      ...grants,
+      hostOwnership,
       nameservers: [LOOPBACK_NAMESERVER],
       defaultCertificate: defaultCertificate && `${INSTALL}/${defaultCertificate}`,
     },

@@ -16,7 +16,7 @@ const OTHER_NAMES = {
   conditionTypes: 'Accepted OverlappingTLSConfig PartiallyInvalid Programmed ResolvedRefs',
   normalReasons: 'ConfigurationChanged HostAdopted HostOwned InUse LeftQuarantine NoConflicts Valid',
   internal:
-    'Authenticated ChangedByUpgrade ClosedByUpgrade Conflict OwnConflict Rank Stopping TooManyPorts VerifiedPort',
+    'Authenticated ChangedByUpgrade ClosedByUpgrade Conflict OwnConflict Rank Review Stopping TooManyPorts VerifiedPort',
 };
 
 /** The reasons that a template string can yield. One that is not listed is reported as it is written. */

@@ -11,8 +11,8 @@ export type Reservation = {
 
 /** What an object publishes once the owners of its hosts are known. The keys of the lists are its `claimRank`. */
 export interface OwnerCells {
-  /** By host. Only the engine reads it, to see that an object has lost a host. */
-  owned: true;
+  /** By host. Only the engine reads it, to see that an object has lost a host. A value would count against the size limit. */
+  owned: '';
   /** The hosts that it asks for, and that its namespace does not own. */
   'foreign hosts': string[];
   'reserved hosts': Reservation[];

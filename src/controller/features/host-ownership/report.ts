@@ -20,7 +20,7 @@ export function reportOwners(instance: Reporter, hosts: string[]): void {
     if (adoptsHosts(extraContext)) proposeAdoption(instance, host);
     const owners = ownersOf(instance, host);
     if (!owners || !isOwner(instance, owners)) foreign.push(host);
-    else if (owners.claim) shared.publish('owned', host, true);
+    else if (owners.claim) shared.publish('owned', host, '');
     if (owners?.claim && foreign.at(-1) === host) guardHost(instance, host, owners, owners.claim);
   }
   if (foreign.length > 0) shared.publish('foreign hosts', claimRank(instance), foreign);

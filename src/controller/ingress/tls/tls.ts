@@ -140,6 +140,7 @@ export function readTls(instance: IngressInstance, ruleHosts: string[], nginx = 
     warn(instance, reason, message, compatibility);
     return [];
   };
+  let permittedRuleHosts: string[] | undefined;
   return listOf(instance.item.spec?.tls).flatMap((entry, i) => {
     const field = `spec.tls[${i}]`;
     const isDefault = (entry?.secretName ?? '') === '';
@@ -156,7 +157,8 @@ export function readTls(instance: IngressInstance, ruleHosts: string[], nginx = 
     const requested = isExplicit ? unique(listed) : ruleHosts;
     if (requested.length === 0)
       return isDefault ? [] : skip('NoTlsHost', `${field} has no hosts; Secret ${name} is not used`);
-    const hosts = permittedTlsHosts(instance, field, requested, ruleHosts);
+    const permitted = (): string[] => permittedTlsHosts(instance, field, requested, ruleHosts);
+    const hosts = isExplicit ? permitted() : (permittedRuleHosts ??= permitted());
     if (hosts.length === 0) return [];
     const typed = instance.resources.secrets.find(namespace, name);
     const allowsAnyType = nginx && !isDefault;
