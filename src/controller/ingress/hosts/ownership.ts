@@ -79,9 +79,11 @@ export function mayServe(instance: IngressInstance, request: HostRequest): boole
 
 export function permittedRules(instance: IngressInstance, settings: Settings, rules: IngressRules): IngressRules {
   if (!enforcesOwnership(instance.extraContext)) return rules;
-  const given = listOf(instance.item.spec?.rules).map((rule) => (rule?.host || '*').toLowerCase());
+  const indexes = new Map<string, number>();
+  for (const [index, rule] of listOf(instance.item.spec?.rules).entries())
+    indexes.getOrInsert((rule?.host || '*').toLowerCase(), index);
   const fieldOf = (host: string): string =>
-    given.includes(host) ? `spec.rules[${given.indexOf(host)}].host` : 'spec.defaultBackend';
+    indexes.has(host) ? `spec.rules[${indexes.get(host)}].host` : 'spec.defaultBackend';
   const hostWide = hostWideFeature(settings, rules);
   const isRegex = Boolean(settings.useRegex || settings.rewriteTarget);
 
