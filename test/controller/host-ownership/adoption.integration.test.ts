@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
 import { ingressClass, service, tlsSecret } from '../../support/objects.js';
 import { deleted, openCluster } from '../cluster.js';
-import { https, sharedGateway } from '../listener-set-objects.js';
+import { http, https, sharedGateway } from '../listener-set-objects.js';
 import { issue } from '../tls-objects.js';
 import { delegating, EDGE, PLATFORM, route, SHOP, site } from './objects.js';
 
@@ -226,6 +226,18 @@ describe('a solver in another namespace', () => {
     const cluster = await adopted([tlsSecret('certs/shop', await issue('shop', [SHOP]))]);
     await cluster.store(sharedGateway([listener]), route('shop/web', 1, [SHOP], '/', { parentRefs: [EDGE] }));
     expect(await verdictOn(cluster, solver('certs'))).toBe('');
+    expect(await verdictOn(cluster, solver('third'))).toContain('solverNamespaces');
+  });
+
+  it('is denied if that only names the host in a certificate that is served for another one', async () => {
+    const forged = await issue('forged', ['third.test', SHOP]);
+    const listeners = [http('http'), https('third', 'third.test', { namespace: 'third', name: 'tls' })];
+    const cluster = await adopted([tlsSecret('third/tls', forged), tlsSecret('shop/copy', forged)]);
+    await cluster.store(
+      sharedGateway(listeners.map((one) => ({ ...one, allowedRoutes: { namespaces: { from: 'All' } } }))),
+      route('shop/web', 1, [SHOP]),
+      site('shop/other', 2, ['other.test'], {}, { tls: [{ secretName: 'copy' }] }),
+    );
     expect(await verdictOn(cluster, solver('third'))).toContain('solverNamespaces');
   });
 });

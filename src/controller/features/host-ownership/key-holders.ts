@@ -3,9 +3,11 @@
 import { parseRank } from '../../common/claims.js';
 import { listOf } from '../../common/fields.js';
 import type { Gateway, HttpRoute, ListenerSet } from '../../common/gateway-api.js';
+import { includesHost } from '../../common/hostnames.js';
 import type { Instance, Resources } from '../../common/instance.js';
 import { candidateOf, covers } from '../../tls/certificate-choice.js';
 import { leafOf } from '../../tls/secret.js';
+import { wildcardsAbove } from './claims.js';
 import type { Owners } from './owners.js';
 
 type Name = [namespace: string, name: string];
@@ -17,8 +19,8 @@ export function holdsServedKey(instance: Instance, host: string, owners: Owners)
   if (held.size === 0) return false;
   const served = [
     ...named(extraContext.defaultCertificate),
-    ...owners.namespaces.flatMap((namespace) => ingressSecrets(resources, namespace)),
-    ...parentsOf(instance, owners).flatMap(listenerSecrets),
+    ...owners.namespaces.flatMap((namespace) => ingressSecrets(resources, namespace, host)),
+    ...parentsOf(instance, owners).flatMap((parent) => listenerSecrets(parent, host)),
   ];
   return served.some(([namespace, name]) => {
     const data = resources.secrets.find(namespace, name)?.data;
@@ -33,8 +35,14 @@ function named(setting: string | undefined): Name[] {
   return namespace && name ? [[namespace, name]] : [];
 }
 
-function ingressSecrets({ ingresses }: Resources, namespace: string): Name[] {
-  const entries = ingresses.get(namespace).flatMap(({ spec }) => listOf(spec?.tls));
+function ingressSecrets({ ingresses }: Resources, namespace: string, host: string): Name[] {
+  const entries = ingresses.get(namespace).flatMap(({ spec }) =>
+    listOf(spec?.tls).filter((entry) => {
+      const listed = listOf(entry?.hosts);
+      const names = listed.length > 0 ? listed : listOf(spec?.rules).map((rule) => rule?.host);
+      return names.some((name) => typeof name === 'string' && includesHost(name, host));
+    }),
+  );
   return entries.map((entry) => [namespace, String(entry?.secretName)]);
 }
 
@@ -57,7 +65,11 @@ function parentsOf({ resources, extraContext }: Instance, { claim }: Owners): (G
   return parents.filter((parent) => parent !== undefined);
 }
 
-function listenerSecrets({ metadata, spec }: Gateway | ListenerSet): Name[] {
-  const refs = listOf(spec?.listeners).flatMap((listener) => listOf(listener?.tls?.certificateRefs));
+/** Only the most specific listeners for the host count. A tenant can put any name into the certificate of another listener. */
+function listenerSecrets({ metadata, spec }: Gateway | ListenerSet, host: string): Name[] {
+  const secured = listOf(spec?.listeners).filter((listener) => listener?.tls);
+  const byName = Map.groupBy(secured, (listener) => listener?.hostname ?? '*');
+  const closest = [host, ...wildcardsAbove(host), '*'].map((name) => byName.get(name)).find(Boolean);
+  const refs = listOf(closest).flatMap((listener) => listOf(listener?.tls?.certificateRefs));
   return refs.map((ref) => [String(ref?.namespace ?? metadata.namespace), String(ref?.name)]);
 }
