@@ -330,6 +330,8 @@ scenario('operating an install', (step) => {
   step('holds the production settings while they would take a route, also across a restart', async (cluster) => {
     const web = 'image.repository=registry.example/web,image.tag=e2e,fullnameOverride=login';
     await cluster.helm(['install', 'login', './web', '-n', 'default', `--set=${web}`, '--wait', TIMEOUT]);
+    await upgradeForProduction(cluster, 'extraContext.hostOwnership.mode=none');
+    expect(await rendergate(cluster, 'wait', '--timeout=60')).toMatchObject({ code: 0 });
     const rules = [rule(new URL(WEB_URL).host, ['Prefix', '/login', 'login'])];
     await cluster.apply(ingress('default', 'login', { ingressClassName: 'rendergate', rules }));
     await cluster.eventually(async () => expect(await cluster.curl(address, LOGIN_URL)).toMatch(/^login-/));

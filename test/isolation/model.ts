@@ -234,7 +234,7 @@ function shop(state: State, { keys, allowedClient }: Fixtures): object[] {
     service('shop/external', { type: 'ExternalName', externalName: 'external.test' }),
     site('shop/www', 'www.shop.test', 'web', RELEASES[state.release % RELEASES.length], 'tls'),
     site('shop/admin', 'admin.shop.test', 'web', allowList),
-    site('shop/staff', 'staff.shop.test', 'web', { 'auth-secret': 'staff' }),
+    site('shop/staff', 'staff.shop.test', 'web', { 'auth-secret': 'staff', 'ssl-redirect': 'false' }),
     site('shop/news', 'news.shop.test', 'web', state.isNewsRestricted ? allowList : {}),
     site('shop/moving', state.movingHost, 'web', {}, 'tls'),
     site('shop/api', 'api.shop.test', 'api', {

@@ -124,7 +124,8 @@ async function restrictRoute({ world, random, newName }: Context): Promise<void>
 async function takeHost({ world, random, newName }: Context): Promise<void> {
   const name = newName();
   const title = `${HOSTILE}/${name}`;
-  const path = random.pick([`/${name}`, `/.well-known/acme-challenge/${name}`]);
+  // A listener of the shared Gateway serves the tenant's key for *.shop.test, so it may renew that certificate.
+  const path = random.pick([`/${name}`, world.hasSharedGateway ? `/${name}` : `/.well-known/acme-challenge/${name}`]);
   const forward = [{ matches: [{ path: { type: 'PathPrefix', value: path } }], backendRefs: [backendRef('vault')] }];
   const ingressFor = (host: string, annotations: Annotations = {}, named = host): object =>
     ingress(

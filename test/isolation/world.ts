@@ -132,6 +132,8 @@ export class World {
     this.contested.length = 0;
     this.#hasNewSuspects = true;
     const isEdited = !isDeepStrictEqual({ ...this.#state, ...model.INITIAL_CHOICES }, this.#state);
+    // The hostile tenant may have inherited the first host, and has to be gone before the innocent one returns to it.
+    if (this.#state.movingHost !== model.INITIAL_CHOICES.movingHost) await this.publish();
     await this.publish(isEdited ? { choices: model.INITIAL_CHOICES } : {});
   }
 
