@@ -19,7 +19,14 @@ import type { AccessKeys, Identity } from './keys.js';
 import { REVIEWED_STEPS } from './history.js';
 import { PROTECTION } from './protection.js';
 import { OUTER_PROXIES } from './proxy-chains.js';
-import { COMPATIBLE_CLASS, gatewayOf, earlierUsersOf, grantsOf, sharedGatewayObjects } from './manifests.js';
+import {
+  COMPATIBLE_CLASS,
+  gatewayOf,
+  earlierUsersOf,
+  grantsOf,
+  sharedGatewayObjects,
+  withoutDelegation,
+} from './manifests.js';
 import { Pods } from './pods.js';
 import type { Settings } from './settings.js';
 import { GRACE_MS, Timeline } from './timeline.js';
@@ -163,7 +170,8 @@ export class Batch {
     if (hasSharedGateway) installation.store.put(...sharedGatewayObjects(this.options.keys));
     await this.#write(true);
     const earlier = hasOwnership ? [] : this.#trials.flatMap(({ state }) => earlierUsersOf(state));
-    installation.store.put(...earlier);
+    // A delegate is not adopted, so the delegations come after the start.
+    installation.store.put(...earlier, ...(hasOwnership ? [] : this.#objects.map(withoutDelegation)));
     await installation.start();
     installation.store.remove(...earlier);
     await this.#served(await this.#write(false));

@@ -81,6 +81,13 @@ export function earlierUsersOf(state: State): object[] {
   return [using(0, hosts), using(1, hosts), using(OUTSIDER, [wildcardOf(state)])];
 }
 
+export function withoutDelegation(object) {
+  const annotations = Object.entries(object.metadata.annotations ?? {});
+  const others = annotations.filter(([key]) => key !== 'rendergate.dev/delegate-hosts');
+  if (others.length === annotations.length) return object;
+  return { ...object, metadata: { ...object.metadata, annotations: Object.fromEntries(others) } };
+}
+
 export function manifestsOf(state: State, fixtures: Fixtures): object[] {
   return [
     ...([0, 1, OUTSIDER] as const).flatMap((tenant) => tenantObjects(state, tenant, fixtures)),
