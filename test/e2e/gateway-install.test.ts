@@ -89,7 +89,7 @@ describe('adding Gateway API to a running install', () => {
     await servesIngress('first');
     await shows('ingresses', 'validatingwebhookconfigurations');
     expect(await get('validatingwebhookconfigurations')).not.toContain('- httproutes');
-    expect(await get('configmaps', '-n', 'rendergate')).not.toContain('rendergate-applied');
+    expect(await get('services', '-n', 'rendergate')).not.toContain('rendergate.dev/applied-by');
   });
 
   it('serves routes once the CRDs and RBAC rules are there', async () => {

@@ -363,3 +363,23 @@ describe('version 7', () => {
     expectLargeConfig(parseCheckedObject(object));
   });
 });
+
+describe('version 8', () => {
+  const fixture = new Fixture(8);
+
+  it('the adopted hosts stay shared, and admit no other namespace', async () => {
+    const records = ['adopted-hosts', 'rendergate-hosts'].map((name) => ({
+      ...stored(fixture.object('ConfigMap', name)),
+      alias: 'controller.hostDelegates',
+    }));
+    const sites = ['shop', 'login', 'blog'].map((name, at) => site(`${name}/web`, at, [`store.example.com/${name}`]));
+    const paths = (await (await openCluster([ingressClass, ...records, ...sites])).files()).get('paths.map');
+
+    expect(paths.match(/\w+(?=_web_web_80)/g).sort()).toEqual(['login', 'shop']);
+  });
+
+  it('rendergate-applied lists them', async () => {
+    const { objects } = await new OwnedSet({ client: await fixture.client(), namespace: 'rendergate' }).read(signal);
+    expect([...objects.keys()]).toEqual(['v1 configmaps rendergate adopted-hosts']);
+  });
+});
