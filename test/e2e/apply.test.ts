@@ -267,6 +267,7 @@ describe('rendered resources on a real kube-apiserver', () => {
       const args = ['--config', config, '--resources', manifests(resources, objects), '-o', output];
       expect(await rendergate(['render', ...args])).toMatchObject({ code: 0 });
       const { 'maps.yaml': documents = '', 'gateway-services.yaml': services, ...files } = filesIn(output);
+      delete files['host-delegates.yaml'];
       expect(services).toBe('');
       expect(documents.match(/^---$/gm) ?? []).toHaveLength(count);
       // The EndpointSlices of the last batch may come after its Ingresses.

@@ -108,7 +108,11 @@ export class FreshContributions implements Contributions {
     if (isRanked(contribution) !== isRanked(before)) this.mixed.set(cell + SEPARATOR + key, contribution);
     const contenders = this.#contended.get(cell + SEPARATOR + key) ?? [before];
     // Search from the end, because a cold render inserts in canonical order.
-    contenders.splice(contenders.findLastIndex((other) => compareEntries(other, contribution) < 0) + 1, 0, contribution);
+    contenders.splice(
+      contenders.findLastIndex((other) => compareEntries(other, contribution) < 0) + 1,
+      0,
+      contribution,
+    );
     this.#setContenders(cell, key, contenders);
     const [winner = contribution] = contenders;
     return winner;

@@ -16,11 +16,16 @@ export function recordName({ alias, namespace, name }: Subject): string {
 
 /** For each class. In most clusters nobody delegates, and then no object has to look for its record. */
 export function publishHasRecords({ shared }: Reader, { hostDelegates }: Partial<ControllerResources>): void {
-  if (hostDelegates?.list().some(({ metadata }) => metadata.name.startsWith(PREFIX))) shared.publish('has', 'delegates', true);
+  if (hostDelegates?.list().some(({ metadata }) => metadata.name.startsWith(PREFIX)))
+    shared.publish('has', 'delegates', true);
 }
 
 /** @param isServed Otherwise there may be no class that has published anything. */
-export function recordedHosts({ shared, renderSubject }: Reader, { hostDelegates }: Partial<ControllerResources>, isServed: boolean): string[] {
+export function recordedHosts(
+  { shared, renderSubject }: Reader,
+  { hostDelegates }: Partial<ControllerResources>,
+  isServed: boolean,
+): string[] {
   if (isServed && !shared.select('host-adoption', 'has', 'delegates')) return [];
   const [record] = hostDelegates?.get(recordName(renderSubject)) ?? [];
   return String(record?.data?.['hosts'] ?? '').match(/\S+/g) ?? [];
