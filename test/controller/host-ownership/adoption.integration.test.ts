@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
 import { ingressClass, service, tlsSecret } from '../../support/objects.js';
 import { deleted, openCluster } from '../cluster.js';
+import { gateway } from '../gateway-objects.js';
 import { http, https, sharedGateway } from '../listener-set-objects.js';
 import { issue } from '../tls-objects.js';
 import { delegating, EDGE, PLATFORM, route, SHOP, site } from './objects.js';
@@ -131,6 +132,31 @@ describe('the list grows', () => {
     const after = await adopted([marker('second'), list, ...meanwhile]);
     expect(await servedIn(after)).toHaveLength(3);
     expect((await listOf(after)).data).toEqual({ [SHOP]: 'login shop', 'wiki.test': 'shop third' });
+  });
+});
+
+describe('a listener with a hostname', () => {
+  const named = (name) => ({ ...http(name, SHOP), allowedRoutes: { namespaces: { from: 'All' } } });
+
+  it('is shared by the routes that name no host, and by no object that names it', async () => {
+    const cluster = await adopted([]);
+    await cluster.store(sharedGateway([named('shop')]), route('shop/web', 1, []));
+    const sameSecond = route('login/oauth2', 1, [], '/oauth2');
+    expect(await verdictOn(cluster, sameSecond)).toBe('');
+    await cluster.store(sameSecond);
+    expect((await cluster.files()).get('httproutes.map')).toMatch(/login_oauth2[^]*shop_web|shop_web[^]*login_oauth2/);
+    expect(await verdictOn(cluster, route('third/x', 9, [SHOP], '/x'))).toContain('belongs to');
+    expect(await verdictOn(cluster, site('third/x', 9, [`${SHOP}/x`]))).toContain('belongs to');
+  });
+
+  it('is not shared if the owner names the host, or has it from another Gateway', async () => {
+    const cluster = await adopted([]);
+    await cluster.store(sharedGateway([named('shop')]), route('shop/web', 1, [SHOP]));
+    expect(await verdictOn(cluster, route('third/x', 9, [], '/x'))).toContain('belongs to');
+    await cluster.store(route('shop/web', 1, []), gateway('third', 'own', [named('shop')]));
+    const elsewhere = { parentRefs: [{ name: 'own' }] };
+    expect(await verdictOn(cluster, route('third/x', 9, [], '/x', elsewhere))).toContain('belongs to');
+    expect(await verdictOn(cluster, route('third/x', 0, [], '/x', elsewhere))).toContain('would take');
   });
 });
 

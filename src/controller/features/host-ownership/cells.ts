@@ -29,6 +29,8 @@ declare module '../../common/cells.js' {
     wildcards: [wildcard: string, rank: Rank][];
     /** The hosts that it came to as a delegate, and so does not claim. */
     'as delegate': string[];
+    /** By the title of a route without hostnames, and a host: the parents whose listeners give it that host. */
+    'by listener': string[];
     /** The same, while the object is not served. */
     'unserved delegate': string[];
     /** By host. */

@@ -9,6 +9,7 @@ import { delegatedHosts, isAdopted } from './claims.js';
 import { delegatedPaths, isOpenedBy } from './delegations.js';
 import { sharingFix, solverFix } from './fixes.js';
 import { holdsServedKey } from './key-holders.js';
+import { sharesListener } from './listener-claims.js';
 import { describeOwners, grantOf, isOwner, type Owners, ownersOf } from './owners.js';
 import { adoptsHosts, enforcesOwnership } from './settings.js';
 
@@ -74,7 +75,7 @@ function refusalOf(instance: Instance, { host, uses, isSolver, parentNamespace }
   if (!enforcesOwnership(extraContext)) return undefined;
   if (host === '*' && adoptsHosts(extraContext) && !grantOf(instance, host)) return undefined;
   const owners = host === '*' && parentNamespace ? withParent(instance, parentNamespace) : ownersOf(instance, host);
-  if (owners && isOwner(instance, owners)) return undefined;
+  if (owners && (isOwner(instance, owners) || sharesListener(instance, host, owners))) return undefined;
   if (isSolver && maySolve(instance, host, owners)) return undefined;
 
   const { namespace } = renderSubject;

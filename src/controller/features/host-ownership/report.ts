@@ -6,6 +6,7 @@ import { blocking, denialOptions } from '../../common/prerequisites.js';
 import { proposeAdoption } from './adoption.js';
 import { claimantOf, claimRank } from './claims.js';
 import { DELEGATE_HOSTS, MAX_DELEGATIONS, readDelegations } from './delegations.js';
+import { sharesListener } from './listener-claims.js';
 import { describeOwners, isOwner, type Owners, ownersOf } from './owners.js';
 import { publishReservations } from './reservations.js';
 import { adoptsHosts, enforcesOwnership } from './settings.js';
@@ -19,7 +20,7 @@ export function reportOwners(instance: Reporter, hosts: string[]): void {
   for (const host of hosts) {
     if (adoptsHosts(extraContext)) proposeAdoption(instance, host);
     const owners = ownersOf(instance, host);
-    if (!owners || !isOwner(instance, owners)) foreign.push(host);
+    if (!owners || !(isOwner(instance, owners) || sharesListener(instance, host, owners))) foreign.push(host);
     else if (owners.claim) shared.publish('owned', host, '');
     if (owners?.claim && foreign.at(-1) === host) guardHost(instance, host, owners, owners.claim);
   }

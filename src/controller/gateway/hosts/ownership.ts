@@ -9,6 +9,7 @@ import { reportProblem, type RouteProblem } from '../../common/problems.js';
 import { routeKindOf } from '../../common/route-kinds.js';
 import { isChallengePath } from '../../common/url-paths.js';
 import { expressionPrefix, hostProblem, type HostRequest } from '../../features/host-ownership/permission.js';
+import { publishListenerClaims } from '../../features/host-ownership/listener-claims.js';
 import { enforcesOwnership } from '../../features/host-ownership/settings.js';
 import { servedGatewayClass } from '../class.js';
 import { listenersForRoute } from '../index/lookup.js';
@@ -55,7 +56,7 @@ function routeHosts(instance: Instance<HttpRoute>): string[] | undefined {
       .flatMap(({ port, hostname: listener }) =>
         intersectHostnames(listener, hostnames)
           .filter(isHost)
-          .map((host) => ({ gateway: keyOf(gateway), port, listener, host, allowsSets, place })),
+          .map((host) => ({ gateway: keyOf(gateway), port, listener, host, allowsSets, place, parent })),
       );
   });
   publishRoutedHosts(
@@ -63,7 +64,9 @@ function routeHosts(instance: Instance<HttpRoute>): string[] | undefined {
     routed.filter(({ allowsSets }) => allowsSets),
   );
   if (use.isSolver) return [];
-  return routed.filter(({ host, place }) => !isExempt(instance, use, place, host)).map(({ host }) => host);
+  const claimed = routed.filter(({ host, place }) => !isExempt(instance, use, place, host));
+  if (given.length === 0) publishListenerClaims(instance, claimed);
+  return claimed.map(({ host }) => host);
 }
 
 type ServedGateway = ObjectName & { allowedListeners: Listener['namespaces'] };
