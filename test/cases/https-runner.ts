@@ -154,7 +154,20 @@ class HttpsRun {
     const revision = this.server.revision();
     const { stored } = this.world;
     const changed = change.kind === 'put' ? stored.put(change.object) : stored.remove(change.object);
-    if (changed && this.world.isWatched(change.object)) await this.server.reconciledAfter(revision);
+    if (!changed || !this.world.isWatched(change.object)) return;
+    await this.server.reconciledAfter(revision);
+    if (change.kind === 'put') await this.repaired(change.object, answer);
+  }
+
+  /** The first reconcile of a revision leaves a quarantined object out, and a second one tries its repair. */
+  private async repaired({ metadata }: KubernetesObject, { warnings }: Answer): Promise<void> {
+    const { log } = this.server;
+    const title = `${metadata.namespace}/${metadata.name}`;
+    const about = (msg: string) => (line) => line['msg'] === msg && String(line['object']).endsWith(` ${title}`);
+    const entered = log.lines.findLastIndex(about('object quarantined'));
+    if (entered === -1 || warnings.some((warning) => warning.startsWith(`${title} `))) return;
+    const left = await log.wait(about('object left quarantine'), entered);
+    await log.wait(({ msg }) => msg === 'published' || msg === 'reconciled', log.lines.indexOf(left));
   }
 
   private async judge(expect: Expectation, answer: Answer): Promise<string[]> {
