@@ -1,4 +1,4 @@
-import { hasStatus } from '../../cluster/client/api-error.js';
+import { ignoreMissing } from '../../cluster/client/api-error.js';
 import { objectPath } from '../../cluster/client/object-path.js';
 import { adoptedGrants, type Grants, HOST_OWNERSHIP } from '../../config/shipped-contract.js';
 import { valueAt } from '../../config/schema/schema-issues.js';
@@ -31,11 +31,7 @@ export async function adoptionFindings(install: Install, hasPublished: boolean):
 
 const NAMES = [HOST_OWNERSHIP.marker, HOST_OWNERSHIP.list];
 
-async function configMap({ client, namespace }: Install, name: string): Promise<unknown> {
-  try {
-    return await client.json({ path: objectPath({ apiVersion: 'v1', resource: 'configmaps' }, namespace, name) });
-  } catch (error) {
-    if (hasStatus(error, 404)) return undefined;
-    throw error;
-  }
+function configMap({ client, namespace }: Install, name: string): Promise<unknown> {
+  const path = objectPath({ apiVersion: 'v1', resource: 'configmaps' }, namespace, name);
+  return client.json({ path }).catch(ignoreMissing);
 }
