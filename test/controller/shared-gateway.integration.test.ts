@@ -122,6 +122,17 @@ describe('the ports of the Ingresses', () => {
   });
 });
 
+it('a query or a header that looks like the key of another route does not choose that route', async () => {
+  const conditional = { ...prefixRule('/', 'old'), matches: [{ queryParams: [{ name: 'beta', value: 'on' }] }] };
+  const site = await LiveSite.create();
+  const routes = [routeFor('a', 'a.test', '/', {}, { rules: [conditional] }), routeFor('b', 'b.test', '/a.b')];
+  await site.start(await site.render([...base, ...routes], SETTINGS));
+  const key = '=b.test@infra_edge_http/a.b/';
+  const asks = [{ path: '/?beta=on' }, { path: `/?x${key}` }, { headers: { 'x-key': key } }];
+  const answers = await Promise.all(asks.map((ask) => send({ host: 'a.test', ...ask }, site.ports.http)));
+  expect(answers.map(({ status }) => status)).toEqual([200, 404, 404]);
+});
+
 describe.each([
   ['an HTTPS listener', LISTENERS[1]],
   ['an HTTP listener on port 443', { name: 'https', port: 443, protocol: 'HTTP', ...ALL }],
