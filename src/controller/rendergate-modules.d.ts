@@ -151,6 +151,20 @@ declare module 'rendergate' {
     actions?: TrafficAction[] | undefined;
     answersPreflights?: boolean | undefined;
     failure?: TrafficFailure | undefined;
+    refusal?: TrafficRefusal | undefined;
+  }
+
+  interface TrafficRefusal {
+    cause: string;
+    fix?: string | undefined;
+    requests: RefusedRequests[];
+    skipsHosts?: string[] | undefined;
+  }
+
+  interface RefusedRequests {
+    host: string;
+    path?: string | undefined;
+    isExempt?: boolean | undefined;
   }
 
   interface AccessRule {
@@ -184,7 +198,6 @@ declare module 'rendergate' {
     cause: string;
     fix?: string | undefined;
     isMissing?: boolean | undefined;
-    awaitsService?: boolean | undefined;
   }
 
   interface TrafficFault {

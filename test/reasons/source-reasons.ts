@@ -14,7 +14,7 @@ const OTHER_NAMES = {
     RequestRedirect Same Selector Session System Terminate True Unknown Warning`,
   http: 'AddItem Domain Host Lax Location Path Refresh Strict',
   conditionTypes: 'Accepted OverlappingTLSConfig PartiallyInvalid Programmed ResolvedRefs',
-  normalReasons: 'ConfigurationChanged HostAdopted HostOwned InUse LeftQuarantine NoConflicts Valid',
+  normalReasons: 'ConfigurationChanged HostAdopted HostOwned InUse LeftQuarantine ListedHostsRefused NoConflicts Valid',
   internal:
     'Authenticated ChangedByUpgrade ClosedByUpgrade Conflict OwnConflict Rank Review Stopping TooManyPorts VerifiedPort',
 };

@@ -40,7 +40,7 @@ type Finding = Pick<Violation, 'property' | 'evidence'>;
 const STEPS = 4;
 /** A history sends the same requests at its start and after each step: 250 in all. */
 const REQUESTS = 50;
-const GENERATED = ['ingresses', 'gateways', 'httproutes', 'referencegrants'];
+export const GENERATED = ['ingresses', 'gateways', 'httproutes', 'referencegrants'];
 const DEFAULT_RULES = { 'nginx.ingress.kubernetes.io/denylist-source-range': '127.0.0.8/29' };
 const NO_LIMIT = { limit: 100_000 };
 
@@ -72,7 +72,7 @@ export async function runCampaign({ seed, histories, onViolation }: CampaignOpti
   return tally;
 }
 
-function engineWith(settings: object): Engine {
+export function engineWith(settings: object): Engine {
   // HAProxy is started on every render, so a check would add nothing.
   const checker = new ScriptedChecker(() => PASSED);
   const config = shippedWith(

@@ -341,7 +341,7 @@ Access rules and limits:
     meaning: A route needs a password and its Gateway or ListenerSet needs a bearer token, or the other way round. A request has only one `Authorization` header, so every request gets a 401.
     fix: Remove one of the two rules, or use a [provider that reads the token from a cookie or another header](jwt-providers.md).
   HostUnprotected:
-    meaning: "[`requiredProtection`](../guides/required-protection.md) lists the host, but some of its requests reach the application without an access rule."
+    meaning: "[`requiredProtection`](../guides/required-protection.md) lists the host, and the route has no access rule, so the proxy refuses its requests."
     fix: Give the route or its Gateway an access rule, or ask the operator for an exception.
   AuthSecretMissing:
     meaning: The Secret of `auth-secret` does not exist, so requests get a 403.

@@ -3,6 +3,7 @@ import type { Fault } from 'rendergate';
 import { isAcmeSolver } from '../common/acme-solver.js';
 import type { Instance } from '../common/instance.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
+import { requiresProtection } from '../features/required-protection/entries.js';
 import { isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { accessAnnotationKeys } from './access.js';
 import { defaultRulesOfOtherClass, keysOfRow, rowOfKey } from './default-rules.js';
@@ -25,12 +26,12 @@ export function withDefaultAnnotations<T extends Instance>(instance: T, nginx = 
 }
 
 /**
- * Whether only the operator's access rules would keep a certificate authority from this Ingress or route. It is then served
+ * Whether only the operator's access rules or `requiredProtection` would keep a certificate authority from this Ingress or route. It is then served
  * like a solver in an application's Ingress, so that no rewrite can turn a challenge into another request.
  */
 export function isExemptSolver(instance: Instance, nginx = false): boolean {
   return (
-    hasOperatorRule(instance, nginx) &&
+    (hasOperatorRule(instance, nginx) || requiresProtection(instance.extraContext)) &&
     isAcmeSolver(instance) &&
     accessAnnotationKeys(instance.item.metadata.annotations).length === 0
   );

@@ -25,6 +25,7 @@ import { PASSTHROUGH } from './passthrough/feature.js';
 import { PROXY_HEADERS } from './proxy-headers/feature.js';
 import { EXTRA_BACKEND, RAW_CONFIG } from './raw-config/feature.js';
 import { REDIRECTS } from './redirects/feature.js';
+import { REQUIRED_PROTECTION } from './required-protection/feature.js';
 import { RESPONSE_REWRITES } from './response-rewrites/feature.js';
 import { MATCHED_PATH, REWRITES } from './rewrites/feature.js';
 import { SHARED_GATEWAY } from './shared-gateway/feature.js';
@@ -55,6 +56,7 @@ const TABLE = [
   LOGIN_REDIRECT,
   CLIENT_CERTIFICATES,
   FIXED_RESPONSES,
+  REQUIRED_PROTECTION,
   SOURCE_RANGES,
   CORS,
   RESPONSE_HEADERS,

@@ -8,7 +8,8 @@ import { declaredReach } from '../features/host-ownership/reservations.js';
 import { reservesAllHosts } from '../features/host-ownership/settings.js';
 import { servesHttp3 } from '../features/http3/settings.js';
 import { isLeftToRoutes } from '../features/shared-gateway/cells.js';
-import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
+import type { BackendRoute } from '../policy/protection.js';
+import { backendNameAt, ingressPlanOf, isStringPrefix, routeKey } from './claims.js';
 import { servedAliases } from './hosts/aliases.js';
 import { matchOf } from './paths/path-types.js';
 import { activeRoutes, defaultHosts } from './paths/route-patterns.js';
@@ -58,6 +59,31 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
   }
   for (const host of unroutedHosts(instance, plan))
     traffic.route(defaultRoute(host, unroutedBackend(rank), 'metadata.annotations'));
+}
+
+/** All that the Ingress asks for, also those that others have won. */
+export function ingressRoutesOf(instance: Reader): BackendRoute[] {
+  const plan = ingressPlanOf(instance);
+  if (!plan) return [];
+  const fallback = { backend: plan.fallback ?? 0, path: '/', exact: false };
+  const defaults = defaultHosts(plan).map((host) => ({ host, routes: [fallback] }));
+  return [...plan.hosts, ...(plan.challenges ?? []), ...defaults].flatMap(({ host, routes }) => {
+    const isOwn = (name: string): boolean => plan.aliases?.some((alias) => alias.name === name) === true;
+    const aliases = instance.shared.selectValues('routing', `aliases of ${host}`);
+    const names = [
+      { host, field: 'spec.rules' },
+      ...aliases.map((name) => ({ host: name, field: isOwn(name) ? 'metadata.annotations' : undefined })),
+    ];
+    return routes.flatMap(({ backend, path, exact }) =>
+      names.map(({ host: name, field }) => ({
+        backend: backendNameAt(plan, backend),
+        host: name,
+        path: exact ? `${path}/` : path,
+        named: field === undefined ? undefined : { host: name, field },
+        aliasOf: host,
+      })),
+    );
+  });
 }
 
 function defaultRoute(host: string, name: string, field: string): TrafficRoute {

@@ -1,5 +1,5 @@
 // The part of the backend model for connections that HAProxy does not read. It knows no annotation.
-import type { Traffic } from 'rendergate';
+import type { AccessRule, Traffic } from 'rendergate';
 import type { Policy, Upstream } from '../backend/model.js';
 import type { ParentRules } from '../backend/parent-rules.js';
 import { serviceTitle } from '../backend/service-refs.js';
@@ -10,7 +10,7 @@ import { upstreamActions } from './traffic.js';
 /** HAProxy sees no requests, so only the rules for connections apply. */
 export interface PassthroughBackend {
   name: string;
-  policy: Pick<Policy, 'sourceRanges' | 'endpoints' | 'zone'>;
+  policy: Pick<Policy, 'sourceRanges' | 'endpoints' | 'zone' | 'unprotected'>;
   upstream: Upstream;
   /** As in `Backend`. */
   parents?: ParentRules[] | undefined;
@@ -23,11 +23,9 @@ const ENTRY_POINT = 'TLS passthrough';
 
 /** A refused connection gets no HTTP status. */
 export function declareConnectionBackends(traffic: Traffic, backends: PassthroughBackend[]): void {
-  for (const { name, policy, upstream, parents = [] } of backends) {
-    const ofParents = parents.flatMap(({ parent, sourceRanges }) =>
-      sourceRules(sourceRanges).map((rule) => ({ ...rule, parent })),
-    );
-    const access = [...ofParents, ...sourceRules(policy.sourceRanges)];
+  for (const backend of backends) {
+    const { name, policy, upstream } = backend;
+    const access = connectionAccessOf(backend);
     const actions = [...(ZONES.actions(policy) ?? []), ...upstreamActions(upstream)];
     traffic.backend({
       name,
@@ -35,8 +33,16 @@ export function declareConnectionBackends(traffic: Traffic, backends: Passthroug
       access: access.length > 0 ? access : undefined,
       actions: actions.length > 0 ? actions : undefined,
       failure: upstream.problem === undefined ? undefined : { cause: upstream.problem, isMissing: upstream.isMissing },
+      refusal: policy.unprotected?.declared,
     });
   }
+}
+
+export function connectionAccessOf({ policy, parents = [] }: PassthroughBackend): AccessRule[] {
+  const ofParents = parents.flatMap(({ parent, sourceRanges }) =>
+    sourceRules(sourceRanges).map((rule) => ({ ...rule, parent })),
+  );
+  return [...ofParents, ...sourceRules(policy.sourceRanges)];
 }
 
 /** Declares that the connections for a host go to a backend. */

@@ -10,10 +10,8 @@ import { fromFeatures } from './from-features.js';
 export function declareBackends(traffic: Traffic, backends: Backend[]): void {
   for (const backend of backends) {
     const { name, policy, upstream, parents = [] } = backend;
-    const access = parents.flatMap(({ declared }) => declared);
-    if (!policy.blocked) access.push(...accessRulesOf(policy));
+    const access = accessOf(backend);
     const actions = policy.blocked ? [] : fromFeatures((feature) => feature.actions?.(policy));
-    access.push(...deniedPathRules(policy.fixedResponses));
     const answersAnyone = !policy.clientCertificates?.length && parents.length === 0;
     actions.unshift(...fixedResponseActions(policy.fixedResponses, answersAnyone));
     // The rules of parents come before the fixed responses, and the redirect before a login comes before those.
@@ -27,9 +25,17 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       access: access.length > 0 ? access : undefined,
       actions: actions.length > 0 ? actions : undefined,
       failure: failureOf(backend),
+      refusal: policy.unprotected?.declared,
       answersPreflights: policy.blocked ? undefined : policy.cors?.isExclusive || undefined,
     });
   }
+}
+
+export function accessOf({ policy, parents = [] }: Backend): AccessRule[] {
+  const access = parents.flatMap(({ declared }) => declared);
+  if (!policy.blocked) access.push(...accessRulesOf(policy));
+  access.push(...deniedPathRules(policy.fixedResponses));
+  return access;
 }
 
 function accessRulesOf(policy: Policy): AccessRule[] {
@@ -54,7 +60,7 @@ function failureOf({ policy, upstream, parents }: Backend): TrafficFailure | und
   return policy.isUnrouted || answersAll(policy) ? undefined : upstreamFailure(upstream);
 }
 
-function answersAll(policy: Policy): boolean {
+export function answersAll(policy: Policy): boolean {
   return FEATURES.some((feature) => feature.answersAll?.(policy));
 }
 

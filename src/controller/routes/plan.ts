@@ -27,7 +27,7 @@ import { attach, withListeners } from './parents.js';
 import { readRouteRules } from './rules.js';
 import { publishServiceUses } from './service-uses.js';
 import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
-import { isExemptFromParents, sitesOf, sitesWithinCopies } from './sites.js';
+import { isExemptFromParents, sitesOf, sitesWithinCopies, withVerification } from './sites.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
 import type {
   Attachment,
@@ -75,7 +75,7 @@ export function publishRoute(
     isExempt: isExemptSolver,
     hasDefaults: defaults !== undefined,
   });
-  const ranked = hostnames ? withPrecedence(ownSites, parents, hostnames) : [];
+  const ranked = hostnames ? withPrecedence(withVerification(instance, parents, ownSites), parents, hostnames) : [];
   const hasFilter = listOf(instance.item.spec?.rules).some(hasAccessFilter);
   const needsRedirects =
     !blocked && !isExemptSolver && mayNeedLoginRedirects(instance, parents, hasFilter || access.hasLogin === true);

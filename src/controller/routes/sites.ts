@@ -2,6 +2,7 @@
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { isAcmeSolver } from '../common/acme-solver.js';
 import type { RouteProblem } from '../common/problems.js';
+import { requiresProtection } from '../features/required-protection/entries.js';
 import { restrictingParents } from '../gateway/access/exemptions.js';
 import { UNUSABLE_IDENTITY } from '../gateway/tls/client-certificate.js';
 import { copiesOf, type Copy, copyKey } from './copies.js';
@@ -81,4 +82,13 @@ export function sitesWithinCopies(
 
 function isRestricted({ restrictedBy, hasDefaults }: Copy): boolean {
   return (restrictedBy ?? hasDefaults) !== undefined;
+}
+
+export function withVerification(instance: RouteInstance, parents: RouteParent[], sites: RouteSite[]): RouteSite[] {
+  if (!requiresProtection(instance.extraContext)) return sites;
+  const verifying = parents
+    .flatMap(({ listeners }) => listeners)
+    .filter(({ socket }) => instance.shared.select('gateways', 'socket', socket)?.validation?.isOptional === false);
+  const ids = new Set(verifying.map(({ id }) => id));
+  return sites.map((site) => (ids.has(site.listener) ? { ...site, verifiesClients: true } : site));
 }

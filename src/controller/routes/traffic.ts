@@ -4,7 +4,9 @@ import { describeProblem, type RouteProblem } from '../common/problems.js';
 import { causeAndFix, declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isChallengePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
+import type { BackendRoute } from '../policy/protection.js';
 import { INVALID_AUTH_SECRET } from './access.js';
+import { backendsPlanOf, routePlanOf } from './cells.js';
 import { backendNameFor } from './copies.js';
 import { candidatesOf, pathPrecedenceOf, routeOrder } from './matches.js';
 import type {
@@ -38,10 +40,10 @@ export function declareRoute(
   const backendsOf = (rule: RouteRule) =>
     rule.targets.flatMap(({ backend, weight }) => {
       if (weight === 0) return [];
-      const { name = '', service, filters, missing } = plan.backends[backend] ?? {};
+      const { name = '', service, filters } = plan.backends[backend] ?? {};
       const answers = service ?? filters?.redirect ?? filters?.blocked;
       if (answers || refusesAll) return { name, weight };
-      return { name, weight, failure: { ...failureOf(rule, findings), ...(missing && { awaitsService: true }) } };
+      return { name, weight, failure: failureOf(rule, findings) };
     });
   const backends = new Map(plan.rules.map((rule) => [rule, backendsOf(rule)]));
   const order = routeOrder(plan);
@@ -60,6 +62,22 @@ export function declareRoute(
       isExpected: isChallengePath(match.path) || undefined,
     });
   }
+}
+
+/** Leaves out the listeners that require a client certificate. */
+export function backendRoutesOf(instance: RouteInstance): BackendRoute[] {
+  const plan = routePlanOf(instance);
+  const { backends = [] } = backendsPlanOf(instance) ?? {};
+  return (plan ? candidatesOf(plan) : []).flatMap(({ site, rule, match }) => {
+    const targets = site.verifiesClients ? [] : rule.targets.filter(({ weight }) => weight > 0);
+    return targets.map(({ backend }) => ({
+      backend: backendNameFor(backends[backend]?.name ?? '', site),
+      host: site.hostname,
+      path: match.regex?.prefix ?? (match.exact ? `${match.path}/` : match.path),
+      named: { host: site.routeHostname ?? site.hostname, field: 'spec.hostnames' },
+      awaitsService: backends[backend]?.missing !== undefined,
+    }));
+  });
 }
 
 type DeclaredMatch = Pick<TrafficRoute, 'path' | 'pathType' | 'regex' | 'method' | 'headers' | 'query'>;

@@ -49,6 +49,8 @@ export type RouteSite = Copy & {
   hostname: string;
   /** Set if `hostname` is the listener's own: the route's hostname that includes it, which decides the precedence. */
   routeHostname?: string;
+  /** The listener requires a client certificate. Only `requiredProtection` needs to know. */
+  verifiesClients?: true;
 };
 
 /** `field` is the rule's place in the route. Neither list is empty. */

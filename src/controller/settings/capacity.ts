@@ -95,8 +95,10 @@ function windowBytes(ownLines: string, bufferSize: number): number {
   );
 }
 
-/** The last condition of a rule that refuses. It is always true, and counts for rendergate_proxy_refusals_total. */
-export function counted(limit: 'downloads' | 'uploads' | 'requests' | 'connections' | 'in_namespace'): SafeText {
+/** The last condition of a rule that refuses. It is always true, and counts for the proxy's metrics. */
+export function counted(
+  limit: 'downloads' | 'uploads' | 'requests' | 'connections' | 'in_namespace' | 'unprotected',
+): SafeText {
   return text`{ var(proc.denied_${limit},0),add(1),set-var(proc.denied_${limit}) -m found }`;
 }
 

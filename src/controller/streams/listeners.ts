@@ -70,7 +70,7 @@ export function attachStreamRoute(
       const known = found.get(id);
       known?.parents.push(index);
       if (known) continue;
-      const { name, hostname = '*', passthrough } = planned.get(id) as Listener;
+      const { name, protocol, hostname = '*', passthrough } = planned.get(id) as Listener;
       const transport: Transport = passthrough ? { isPassthrough: true } : { ...(identity && { identity }) };
       const restrictedBy = restrictingParents(access, instance.renderSubject.namespace, served);
       if (restrictedBy.length > 0) transport.restrictedBy = restrictedBy;
@@ -78,7 +78,14 @@ export function attachStreamRoute(
       transports.set(split, transport);
       if (!programmed) continue;
       const overlapping = hostnames.filter((one) => served.includes(intersectHostnames(hostname, [one])[0] ?? ''));
-      found.set(id, { id, name, parents: [index], hostnames: overlapping, split });
+      found.set(id, {
+        id,
+        name,
+        parents: [index],
+        hostnames: overlapping,
+        ...(protocol !== 'TCP' && { hostname }),
+        split,
+      });
     }
   }
   const all = [...found.values()];

@@ -1,7 +1,8 @@
 // Declares the connections that a route takes, for traffic impacts and `explain --url`.
-import { includesHost } from '../common/hostnames.js';
+import { includesHost, intersectHostnames } from '../common/hostnames.js';
 import { causeAndFix, gatewayEntryPoint } from '../common/traffic.js';
 import { declaredReach, EXACT_HOST_SCORE, hostScore } from '../features/host-ownership/reservations.js';
+import type { BackendRoute } from '../policy/protection.js';
 import type { RouteInstance, RouteParent } from '../routes/types.js';
 import { RULE_FIELD } from './splits.js';
 import type { Split, StreamPlan } from './types.js';
@@ -31,6 +32,20 @@ export function declareStreamRoute(instance: RouteInstance, parents: RouteParent
       });
     }
   }
+}
+
+export function streamRoutesOf(plan: StreamPlan | undefined): BackendRoute[] {
+  const backends = new Map(plan?.splits.map((split) => [split.name, backendsOf(split)]));
+  return (plan?.listeners ?? []).flatMap(({ hostname: limit, hostnames, split }) =>
+    (limit === undefined ? [] : hostnames).flatMap((hostname) =>
+      (backends.get(split) ?? []).map(({ name }) => ({
+        backend: name,
+        host: intersectHostnames(limit ?? '*', [hostname])[0] ?? hostname,
+        path: '/',
+        named: { host: hostname, field: 'spec.hostnames' },
+      })),
+    ),
+  );
 }
 
 function backendsOf(split: Split): { name: string; weight: number; failure?: { cause: string } }[] {

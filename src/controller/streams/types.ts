@@ -20,6 +20,8 @@ export type StreamListener = {
   parents: number[];
   /** The route's hostnames that overlap the listener's. `*` is any. */
   hostnames: string[];
+  /** The listener's own, or `*`. A connection to a TCP listener has none. */
+  hostname?: string;
   /** The name of a `Split`. */
   split: string;
 };

@@ -62,8 +62,6 @@ export interface ReportedRoute extends Diagnosis {
   readonly access: readonly (Pick<AccessRule, 'type' | 'parent'> & {
     readonly values?: readonly Withheld[] | undefined;
   })[];
-  /** A request for a host of `requiredProtection` that the route forwards without an access rule. */
-  readonly exposedUrl?: string | undefined;
   /** Redirects, rewrites and canaries, in words. */
   readonly actions: readonly string[];
   /** A redirect or a fixed response answers all its requests. */

@@ -10,8 +10,6 @@ export interface Failure {
   readonly fix?: string | undefined;
   /** The cause is an object that does not exist. */
   readonly isMissing?: boolean | undefined;
-  /** The backend has no `service` yet, and forwards as soon as that Service exists and may be used. */
-  readonly awaitsService?: boolean | undefined;
 }
 
 export function failureText({ cause, fix }: Failure): string {
@@ -228,8 +226,6 @@ export interface DeclaredRoute {
   readonly forwards: boolean;
   /** The Service terminates TLS. */
   readonly isPassthrough: boolean;
-  /** A request for a host of `requiredProtection` that it forwards without an access rule. */
-  readonly exposedUrl?: string | undefined;
   /** Another route or listener takes its requests, or none does. */
   readonly shadowed?: { readonly by: NamedObject | undefined; readonly field: string | undefined };
 }
@@ -250,18 +246,7 @@ export interface RouteLosses {
 
 export const NO_LOSSES: RouteLosses = { losses: [], isComplete: true };
 
-/** Requests for a host of `requiredProtection` that reach an application without an access rule. */
-export interface Exposure {
-  readonly object: NamedObject;
-  /** The field of `object`. */
-  readonly rule?: string | undefined;
-  /** One such request. */
-  readonly url: string;
-}
-
 export interface TrafficApi {
-  /** Those of the accepted root, one for each route. Null if the configuration requires no protection. */
-  exposures: [null, readonly Exposure[] | null];
   /** The impact of a review's change. */
   reviewImpact: [{ readonly render: number; readonly limit?: number }, ImpactReport];
   /** Null if there is no accepted root, or if the configuration declares no traffic. */

@@ -74,6 +74,7 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
   ExternalNameLocal: AS_ROUTES,
   ExternalNameUnusable: AS_ROUTES,
   HostnameConflict: AS_ROUTES,
+  HostUnprotected: AS_ROUTES,
   IncompatibleFilters: AS_ROUTES,
   Invalid: AS_ROUTES,
   InvalidBackendTLSPolicy: AS_ROUTES,

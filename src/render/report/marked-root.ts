@@ -7,7 +7,6 @@ import { refKey } from '../protocol/keys.js';
 import type { ObjectRef, QuarantineEntry } from '../protocol/objects.js';
 import type { ReportSource } from '../protocol/route-report.js';
 import { type RenderState, storedIn } from '../session/render-state.js';
-import { ProtectedHosts } from '../traffic/protected-hosts.js';
 
 export interface Quarantined {
   readonly entry: QuarantineEntry;
@@ -26,7 +25,6 @@ export class MarkedRoot {
   readonly state: Pick<RenderState, 'snapshots' | 'outputs' | 'effects' | 'traffic'>;
   readonly sources: readonly ReportSource[];
   readonly tcpServices: readonly TcpService[];
-  readonly protection: ProtectedHosts | undefined;
   /** By `refKey`. */
   readonly quarantined: ReadonlyMap<string, Quarantined>;
 
@@ -38,7 +36,6 @@ export class MarkedRoot {
     this.state = { snapshots, outputs, effects, traffic };
     this.sources = sourcesOf(config).filter(({ alias }) => !absent.has(alias));
     this.tcpServices = tcpServicesOf(config, context?.['tcpServices']);
-    this.protection = ProtectedHosts.of(context);
     this.quarantined = new Map(quarantined.map((one) => [refKey(one.entry), one]));
   }
 

@@ -3,7 +3,6 @@ import { resultsOf } from '../effects/effect-index.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import { isProblem, type ReportedFinding, type ReportedRoute } from '../protocol/route-report.js';
 import type { LogicalEvent } from '../stages/instance-result.js';
-import { EXPOSURE_FIX } from '../traffic/exposure.js';
 import { certificateOwnerOf } from '../traffic/handoffs.js';
 import { first, reversed } from '../traffic/traffic-index.js';
 import { meaningOf } from './event-reasons.js';
@@ -51,15 +50,6 @@ export function findingsOf(subject: Subject, events: readonly LogicalEvent[]): r
     findings.set(message, { reason, severity, ...causeAndFix(subject, event), ...period });
   }
   return withinLimit([...findings.values()].sort((a, b) => urgencyOf(a) - urgencyOf(b)));
-}
-
-/** One for all routes of an object that leave a host of `requiredProtection` open. */
-export function exposureFindings(routes: readonly ReportedRoute[]): readonly ReportedFinding[] {
-  const [url, ...others] = new Set(routes.flatMap(({ exposedUrl }) => exposedUrl ?? []));
-  if (url === undefined) return [];
-  const urls = others.length === 0 ? `${url} has` : `${url} and ${others.length} more URLs have`;
-  const cause = `${urls} no access rule, but requiredProtection lists the host`;
-  return [{ reason: 'HostUnprotected', severity: 'problem', cause, fix: EXPOSURE_FIX }];
 }
 
 /** Undefined if a route of the object already shows the problem. */

@@ -41,7 +41,7 @@ export function isForeign(secrets: string | undefined, namespace: string): boole
 }
 
 function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string | undefined): ReportedRoute {
-  const { entryPoint, answer, isPassthrough, forwards, exposedUrl } = route;
+  const { entryPoint, answer, isPassthrough, forwards } = route;
   const { rule, match, canary, certificate, http3 } = answer;
   const isHidden = visible !== undefined && isForeign(certificate, visible);
   return {
@@ -54,7 +54,6 @@ function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string 
     tls: isPassthrough ? 'passthrough' : isHidden ? OTHER_NAMESPACE : certificate,
     ...(http3 && { http3 }),
     access: answer.access.map(({ type, values, parent }) => ({ type, values, parent })),
-    exposedUrl,
     actions: [
       ...answer.actions.map(({ description }) => description),
       ...(canary === undefined ? [] : [`canary ${canary.service} for ${canary.when}`]),

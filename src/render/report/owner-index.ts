@@ -1,7 +1,6 @@
 import { changedKeys, SEPARATOR } from '../../store/snapshot.js';
 import type { Declaration } from '../traffic/declaration.js';
 import { entryPointsWith, handoffAt } from '../traffic/handoffs.js';
-import { patternsOf } from '../traffic/hosts.js';
 import { Router } from '../traffic/router.js';
 import { isPrimaryKey, sameDeclaration, scan, type TrafficIndex } from '../traffic/traffic-index.js';
 
@@ -24,15 +23,8 @@ export class OwnerIndex {
     return this.#routes.get(entryPoint)?.get(host) ?? [];
   }
 
-  /**
-   * Yields after each difference. Returns the objects whose own declarations differ, or those that their routes use.
-   * @param protectedHosts A change of one of these can expose it through the route of a wildcard.
-   */
-  *update(
-    before: TrafficIndex,
-    after: TrafficIndex,
-    protectedHosts?: ReadonlySet<string>,
-  ): Generator<undefined, ReadonlySet<string>> {
+  /** Yields after each difference. Returns the objects whose own declarations differ, or those that their routes use. */
+  *update(before: TrafficIndex, after: TrafficIndex): Generator<undefined, ReadonlySet<string>> {
     const changed: Declaration[] = [];
     for (const key of changedKeys(before, after)) {
       const was = before.get(key);
@@ -49,7 +41,6 @@ export class OwnerIndex {
     const visited = new Set<string>();
     for (const declaration of before.size === 0 ? [] : changed) {
       for (const route of this.#dependents(declaration, old, next, visited)) objects.add(ownerKey(route));
-      for (const route of this.#above(declaration, after, protectedHosts, visited)) objects.add(ownerKey(route));
       for (const route of this.#forAnyHost(declaration, after, visited)) objects.add(ownerKey(route));
       yield;
     }
@@ -69,22 +60,6 @@ export class OwnerIndex {
     update(hosts, host);
     if (hosts.size > 0) this.#routes.set(entryPoint, hosts);
     else this.#routes.delete(entryPoint);
-  }
-
-  /** The routes of the wildcards that include the declaration's host, if that host decides whether they expose anything. */
-  #above(
-    { record }: Declaration,
-    index: TrafficIndex,
-    protectedHosts: ReadonlySet<string> | undefined,
-    visited: Set<string>,
-  ): readonly Declaration[] {
-    if (protectedHosts === undefined || !('entryPoint' in record)) return [];
-    const { entryPoint, host } = record;
-    const place = ['above', entryPoint, host].join(SEPARATOR);
-    if (visited.has(place) || !(host.startsWith('*') || protectedHosts.has(host))) return [];
-    visited.add(place);
-    const entryPoints = entryPointsWith(index, entryPoint);
-    return [...patternsOf(host)].flatMap((pattern) => entryPoints.flatMap((one) => this.routesOn(one, pattern)));
   }
 
   /** On shared ports, a route for any host can depend on the hosts that are handed to its entry point for all its requests. */

@@ -10,16 +10,14 @@ import type { DeclaredRoute } from '../protocol/traffic.js';
 import { appliesNow, type LogicalEvent } from '../stages/instance-result.js';
 import { storedIn } from '../session/render-state.js';
 import type { Declaration } from '../traffic/declaration.js';
-import { exposedUrlOf } from '../traffic/exposure.js';
 import { certificateOwnerOf, entryPointsWith, handoffsAbove } from '../traffic/handoffs.js';
 import { describeRoute } from '../traffic/list-routes.js';
 import { MemoizedRouter } from '../traffic/memoized-router.js';
-import type { Route } from '../traffic/router.js';
 import { first } from '../traffic/traffic-index.js';
 import { mapValues, withholder } from '../traffic/withheld.js';
 import type { BackendServerIndex } from './backend-servers.js';
 import type { MarkedRoot } from './marked-root.js';
-import { eventsOf, exposureFindings, findingsOf, messageFor, type Subject } from './object-findings.js';
+import { eventsOf, findingsOf, messageFor, type Subject } from './object-findings.js';
 import { isForeign, namesOthers, objectRoutes, type RouteFacts } from './object-routes.js';
 import type { OwnerIndex } from './owner-index.js';
 import { PartBudget } from './report-size.js';
@@ -88,8 +86,7 @@ export class PartBuilder {
       const routes = texts.sort().map((text) => JSON.parse(text) as report.ReportedRoute);
       const subject = { root, ref, routes, isForTenants: visible !== undefined };
       // The Events of a quarantined object are those of another revision.
-      const ofEvents = facts.quarantine === undefined ? findingsOf(subject, events) : [];
-      const findings = [...exposureFindings(routes), ...ofEvents];
+      const findings = facts.quarantine === undefined ? findingsOf(subject, events) : [];
       const warnings = hasFailure(facts, declarations) ? warningsOf(subject, events) : undefined;
       return { ...about, routes, warnings, ...(findings.length > 0 && { findings }) };
     };
@@ -130,7 +127,9 @@ export class PartBuilder {
     const { root, servers } = this.inputs;
     const { traffic, effects } = root.state;
     return {
-      declared: declarations.flatMap((one) => (one.kind === 'route' ? this.#describe(one) : [])),
+      declared: declarations.flatMap((one) =>
+        one.kind === 'route' ? describeRoute(root.config, this.#router, one) : [],
+      ),
       faults: declarations.flatMap((one) => (one.kind === 'fault' ? one.record : [])),
       status: statusOf(effects, ref),
       quarantine: this.#quarantineOf(ref),
@@ -139,16 +138,6 @@ export class PartBuilder {
       ),
       servers,
     };
-  }
-
-  #describe(route: Route): readonly DeclaredRoute[] {
-    const { config, protection } = this.inputs.root;
-    const described = describeRoute(config, this.#router, route);
-    if (protection === undefined) return described;
-    return described.map((one) => {
-      const exposedUrl = exposedUrlOf(this.#router, protection, route, one.answer.match.host);
-      return { ...one, exposedUrl };
-    });
   }
 
   /** A reason may quote what is wrong, and more people may read reports than Secrets. */

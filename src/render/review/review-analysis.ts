@@ -12,7 +12,6 @@ import { diffOf } from '../traffic/traffic-index.js';
 import { INCOMPLETE_WARNING, trafficWarnings } from '../traffic/warnings.js';
 import { relationTo } from './backlog-overlay.js';
 import { reviewBypasses } from './bypass-review.js';
-import { reviewExposure } from './exposure-review.js';
 import { readsLedger } from './ledger-dependence.js';
 import type { Analysis, OpenReview } from './open-review.js';
 import { denialsOf } from './review-denials.js';
@@ -38,8 +37,6 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   // A deletion is never denied. Its author gets the Events as warnings.
   const denials = body.change.text === undefined ? [] : denialsOf(session, body.change, traffic.found);
   if (denials.length > 0) throw new RenderFailure(denials);
-  const exposure = yield* reviewExposure(session, before, body.change);
-  if (exposure.fault !== undefined) throw new RenderFailure([exposure.fault]);
   const bypasses = yield* reviewBypasses(session, before, body.change);
   if (bypasses.fault !== undefined) throw new RenderFailure([bypasses.fault]);
   if (!needsWarnings) return { warnings: [], readsLedger: review.includesLedger, relation };
@@ -49,7 +46,6 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   const newer = new RenderedBackends(session.traffic, (key) => session.graph.valueOf(key));
   const { messages, losers } = trafficWarnings(config, traffic.found, (change) => becomesUnready(change, older, newer));
   const warnings = [
-    ...exposure.warnings,
     ...(traffic.isComplete && shadowed.isComplete && bypasses.isComplete ? [] : [INCOMPLETE_WARNING]),
     ...messages,
     ...shadowed.found,

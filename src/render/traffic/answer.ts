@@ -1,7 +1,8 @@
 import type { WatchedResource } from '../../config/render-config.js';
 import { objectOfInstance, parseInstanceKey } from '../protocol/keys.js';
-import type { AccessRule, Action, Answer, Match, NamedObject } from '../protocol/traffic.js';
-import type { BackendRecord, Declaration } from './declaration.js';
+import type { AccessRule, Action, Answer, Failure, Match, NamedObject } from '../protocol/traffic.js';
+import type { BackendRecord, Declaration, ListenerRecord, RouteRecord } from './declaration.js';
+import { includesHost } from './hosts.js';
 import type { Requests, Resolution, Route, Router } from './router.js';
 import { first } from './traffic-index.js';
 
@@ -44,7 +45,7 @@ export function answerOf(
     name,
     service: declared[at]?.service,
     weight,
-    failure: failure ?? declared[at]?.failure,
+    failure: failure ?? refusalOf(declared[at], requests, record, listener?.record) ?? declared[at]?.failure,
   }));
   const rules = <T extends AccessRule | Action>(
     of: (backend: BackendRecord) => readonly (T & { hosts?: readonly string[] | undefined })[] | undefined,
@@ -55,8 +56,7 @@ export function answerOf(
   };
   const access = [...(listener?.record.access ?? []), ...rules<AccessRule>((backend) => backend.access)];
   for (const rule of record.access ?? []) if (!access.some(({ type }) => type === rule.type)) access.push(rule);
-  const hasHost = (pattern: string): boolean =>
-    pattern.startsWith('*') ? requests.host.endsWith(pattern.slice(1)) : requests.host === pattern;
+  const hasHost = (pattern: string): boolean => includesHost(pattern, requests.host);
   const certificate = router.certificate(requests.entryPoint, requests.host);
   return {
     object: objectOf(kinds, route),
@@ -76,6 +76,22 @@ export function answerOf(
     canary: canaryOf(router, route),
     failure: backends.find(({ failure }) => failure !== undefined)?.failure,
   };
+}
+
+function refusalOf(
+  backend: BackendRecord | undefined,
+  { host, path, pathType, regex }: Requests,
+  route: RouteRecord,
+  listener: ListenerRecord | undefined,
+): Failure | undefined {
+  if (backend?.refusal === undefined) return undefined;
+  const { cause, fix, requests, skipsHosts } = backend.refusal;
+  const { isStream = false, scheme, access = [] } = listener ?? {};
+  // A connection to a TCP port has no host.
+  if (access.length > 0 || skipsHosts?.includes(route.host) || (isStream && scheme === undefined)) return undefined;
+  const start = isStream ? '/' : (regex?.prefix ?? (pathType === 'exact' ? `${path}/` : path));
+  const entry = requests.find((one) => includesHost(one.host, host) && start.startsWith(one.path ?? ''));
+  return entry === undefined || entry.isExempt === true ? undefined : { ...(!isStream && { status: 403 }), cause, fix };
 }
 
 /** Whether an action answers all requests of its route. */

@@ -101,6 +101,14 @@ export interface BackendRecord {
   /** It answers CORS preflights, also those that no route matches and that ask about the method of one of its routes. */
   readonly answersPreflights?: boolean;
   readonly failure?: Failure;
+  readonly refusal?: Refusal;
+}
+
+/** Refuses some requests, unless their listener has an access rule or their route has one of `skipsHosts`. */
+export interface Refusal extends Pick<Failure, 'cause' | 'fix'> {
+  /** The first entry that includes a request decides. A `path` ends in "/", and includes those below it. */
+  readonly requests: readonly { readonly host: string; readonly path?: string; readonly isExempt?: boolean }[];
+  readonly skipsHosts?: readonly string[];
 }
 
 /** Sends some requests of another object's route to another Service. */
@@ -178,7 +186,7 @@ const oneOf =
     choices.includes(value);
 
 const scheme = oneOf('http', 'https');
-const failure: Type = { 'status?': number, cause: text, 'fix?': text, 'isMissing?': flag, 'awaitsService?': flag };
+const failure: Type = { 'status?': number, cause: text, 'fix?': text, 'isMissing?': flag };
 const conditions: Type = [{ name: text, value: text, 'isRegex?': flag }];
 const access: Type = [
   {
@@ -240,6 +248,12 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'access?': access,
     'failure?': failure,
     'answersPreflights?': flag,
+    'refusal?': {
+      cause: text,
+      'fix?': text,
+      requests: [{ host: text, 'path?': path, 'isExempt?': flag }],
+      'skipsHosts?': [text],
+    },
     'actions?': [
       {
         description: text,

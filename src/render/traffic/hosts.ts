@@ -7,3 +7,8 @@ export function patternsOf(host: string): ReadonlySet<string> {
 export function singleLabelPatternsOf(host: string): readonly string[] {
   return [host, host.replace(/^[^.]+/, '*'), '*'];
 }
+
+/** Whether a name, or a wildcard for any number of labels, includes another. */
+export function includesHost(pattern: string, host: string): boolean {
+  return pattern.startsWith('*') ? host.endsWith(pattern.slice(1)) : host === pattern;
+}

@@ -1,5 +1,6 @@
 import type { Answer, AnswerBackend } from '../protocol/traffic.js';
 import { answerOf, type Kinds } from './answer.js';
+import type { BackendRecord } from './declaration.js';
 import type { Requests, Resolution, Router } from './router.js';
 import { first } from './traffic-index.js';
 
@@ -14,13 +15,17 @@ export function preflightAnswer(kinds: Kinds, router: Router, request: Requests,
   const resolution = own.route ? own : router.resolve({ ...request, method });
   const answer = resolution.route && answerOf(kinds, router, request, resolution);
   if (answer === undefined) return undefined;
-  const answers = ({ name }: AnswerBackend): boolean =>
-    first(router.index, 'backend', [name])?.record.answersPreflights === true;
+  const declared = ({ name }: AnswerBackend): BackendRecord | undefined =>
+    first(router.index, 'backend', [name])?.record;
+  const answers = (backend: AnswerBackend): boolean => declared(backend)?.answersPreflights === true;
+  const isRefused = (backend: AnswerBackend): boolean =>
+    backend.failure !== undefined && backend.failure.cause === declared(backend)?.refusal?.cause;
   const failure = { status: 204, cause: CAUSE };
-  const backends = answer.backends.map((one) => (answers(one) ? { ...one, failure } : one));
+  const backends = answer.backends.map((one) => (answers(one) && !isRefused(one) ? { ...one, failure } : one));
   if (!backends.every(answers)) return own.route && { ...answer, backends };
-  // Only source ranges and the rules for single paths come before it.
-  const access = answer.access.filter(({ sources, pathRegex }) => sources ?? pathRegex);
-  const actions = answer.actions.filter(({ path, pathRegex }) => path ?? pathRegex);
+  if (backends.some(isRefused)) return { ...answer, backends };
+  // Only the redirect to HTTPS, the rules of parents, source ranges and the rules for single paths come before it.
+  const access = answer.access.filter(({ parent, sources, pathRegex }) => parent ?? sources ?? pathRegex);
+  const actions = answer.actions.filter(({ scheme, path, pathRegex }) => scheme ?? path ?? pathRegex);
   return { ...answer, backends, access, actions: [...actions, { description: CAUSE, status: 204 }] };
 }

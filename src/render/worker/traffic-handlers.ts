@@ -8,10 +8,8 @@ import { writersOf } from '../scope/partial-outputs.js';
 import { storedIn } from '../session/render-state.js';
 import { type Kinds, objectOf } from '../traffic/answer.js';
 import { compareTraffic } from '../traffic/compare.js';
-import { exposuresOf } from '../traffic/exposure.js';
 import { reportOf } from '../traffic/impact.js';
 import { exportTraffic, importTraffic, isSameRevision, type OwnTraffic, routeLosses } from '../traffic/other-config.js';
-import { ProtectedHosts } from '../traffic/protected-hosts.js';
 import { withRestrictions } from '../traffic/restrictions.js';
 import { Router } from '../traffic/router.js';
 import { answerAt, traceRequest } from '../traffic/trace-request.js';
@@ -53,10 +51,6 @@ export function trafficHandlers(renderer: Renderer, reviewer: Reviewer): Pick<Ha
         return asksForSame(storedIn(session.base, object), snapshot.find(object.namespace, object.name));
       };
       return report(config, diffOf(session.base.traffic, session.traffic, isUnchanged), limit);
-    },
-    exposures: () => {
-      const protection = ProtectedHosts.of(renderer.accepted?.context);
-      return protection === undefined ? null : exposuresOf(config, accepted(), protection);
     },
     servedTraffic: () => {
       const own = ownTraffic();

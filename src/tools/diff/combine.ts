@@ -27,7 +27,6 @@ export function combine(compared: readonly Compared[], { unaffected, files, acce
   const impacts = all(({ impact }) => impact.impacts);
   const isDeclared = reports.every(({ impact }) => impact.isDeclared);
   const hold = reports.find((report) => report.hold !== undefined)?.hold;
-  const exposures = reports.find((report) => report.exposures !== undefined)?.exposures;
   const changes = all((one) => one.changes);
   const errors = all((one) => one.errors);
   const failedOn = all((one) => one.failedOn);
@@ -51,7 +50,6 @@ export function combine(compared: readonly Compared[], { unaffected, files, acce
     impact: impactReportOf(impacts, isDeclared),
     reload: reports.reduce((worst, one) => (rank(one) > rank(worst) ? one : worst)).reload,
     ...(hold && { hold }),
-    ...(exposures && { exposures }),
     failedOn: isAccepted ? [] : failedOn,
     ...(failedOn.length > 0 && { findings: { types: failedOn, digest, isAccepted } }),
     environments: reports.filter(({ name }) => !unaffected.includes(name)),

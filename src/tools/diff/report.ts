@@ -1,12 +1,6 @@
 import type { RenderConfig } from '../../config/render-config.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
-import {
-  type Exposure,
-  type Impact,
-  IMPACT_TYPES,
-  type ImpactReport,
-  type ImpactType,
-} from '../../render/protocol/traffic.js';
+import { type Impact, IMPACT_TYPES, type ImpactReport, type ImpactType } from '../../render/protocol/traffic.js';
 import type { Reload } from '../offline/reload.js';
 import type { ReviewJson } from '../review/output.js';
 import type { Results } from './apply-changes.js';
@@ -55,8 +49,6 @@ export interface DiffReport {
   readonly reload: Reload;
   /** Set if configurations are compared. Then `impact` and `reload` also apply to one that is held. */
   readonly hold?: Hold;
-  /** Set if configurations are compared, and the new one has `requiredProtection`. */
-  readonly exposures?: readonly Exposure[];
   /** What `--fail-on` selected and the change has. */
   readonly failedOn: readonly FailOn[];
 }

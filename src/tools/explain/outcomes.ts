@@ -47,15 +47,16 @@ export function predict(
   const type = (action?.status ?? 0) < 400 ? 'redirect' : 'failure';
   const response = action && ({ type, status: action.status, cause: action.description } as const);
   if (response !== undefined && (action?.scheme === 'http' || action?.isPublic === true)) return only(response);
-  // An access rule that cannot be enforced refuses every client.
-  if (answer.backends.every(({ failure }) => failure?.status === 403)) return only(failed(answer.failure));
-  for (const rule of answer.access) {
+  // A route that refuses every client does so after the rules of its parents.
+  const isClosed = answer.backends.every(({ failure }) => failure?.status === 403);
+  for (const rule of answer.access.filter(({ parent }) => !isClosed || parent !== undefined)) {
     if (rule.sources === undefined || rule.values === undefined || source === undefined) unevaluated.push(rule);
     else if (isListed(source, rule.values) === (rule.sources === 'deny')) {
       const cause = `${source} is ${rule.sources === 'deny' ? 'in' : 'not in'} the ${rule.type}`;
       return only({ type: 'failure', status: rule.status, cause });
     }
   }
+  if (isClosed) return only(failed(answer.failure));
   if (response !== undefined) return only(response);
   const backends = answer.backends.filter(({ weight }) => weight > 0);
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);

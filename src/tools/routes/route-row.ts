@@ -11,7 +11,7 @@ export interface RouteBackend {
 }
 
 export interface RouteRow
-  extends Diagnosis, Pick<ReportedRoute, 'rule' | 'entryPoint' | 'match' | 'tls' | 'http3' | 'actions' | 'exposedUrl'> {
+  extends Diagnosis, Pick<ReportedRoute, 'rule' | 'entryPoint' | 'match' | 'tls' | 'http3' | 'actions'> {
   readonly object: Pick<NamedObject, 'kind' | 'namespace' | 'name'>;
   readonly backends: readonly RouteBackend[];
   /** `values` is absent if the user may not read them. */
@@ -55,7 +55,7 @@ export function endpointsText({ backends }: RouteRow): string {
   return backends.map(({ endpoints }) => endpoints?.length ?? '?').join(',');
 }
 
-export function accessText({ access, exposedUrl }: RouteRow): string {
+export function accessText({ access }: RouteRow): string {
   const rules = access.map(({ type, parent }) => (parent === undefined ? type : `${type} (${parent})`));
-  return [...(exposedUrl === undefined ? [] : ['UNPROTECTED']), ...new Set(rules)].join(',');
+  return [...new Set(rules)].join(',');
 }

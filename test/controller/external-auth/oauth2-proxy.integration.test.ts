@@ -180,7 +180,7 @@ describeIfInstalled('the guide to an internal Gateway', () => {
     const test = async (cluster) => {
       for (const object of guide.manifests) await cluster.admit(object);
       const { message } = await cluster.review(ingress('wiki', 'wiki', { ingressClassName: 'rendergate', rules }));
-      expect(message).toContain('would reach Ingress wiki/wiki without an access rule');
+      expect(message).toContain('requiredProtection lists wiki.internal.example.com, and its route has no access rule');
     };
     await withCheckedCluster(existing, test, parse(values.text).extraContext);
   });

@@ -49,19 +49,25 @@ it.each([
   expect(report.impact.impacts).toMatchObject([{ route: 'wiki.test/', summary, types }]);
 });
 
-it('diff denies a change that exposes a protected host', async () => {
-  const { code, stdout } = await rendergate(['diff', cluster(OFFICE), cluster({}), '--config', required]);
-  expect([code, stdout]).toEqual([1, expect.stringContaining('http://wiki.test/ would reach HTTPRoute shop/wiki')]);
+const REFUSAL = 'requiredProtection lists the host, and the route has no access rule';
+
+it('diff shows that a Gateway without its rule closes a listed host, and opens nothing', async () => {
+  const report = JSON.parse(await output('diff', cluster(OFFICE), cluster({}), '--config', required, '--output=json'));
+  expect(report.impact.impacts).toMatchObject([{ route: 'wiki.test/', types: ['failing', 'access'] }]);
 });
 
-it('routes marks an exposure that exists', async () => {
-  const routesOf = (annotations) => output('routes', '--config', required, '--resources', cluster(annotations));
-  expect(await routesOf({})).toMatch(/wiki.test .* UNPROTECTED/);
-  expect(await routesOf(OFFICE)).not.toContain('UNPROTECTED');
+it('routes and explain show the refusal', async () => {
+  const inputs = (annotations) => ['--config', required, '--resources', cluster(annotations)];
+  const routesOf = async (annotations) =>
+    JSON.parse(await output('routes', '-o', 'json', ...inputs(annotations))).routes;
+  expect(await routesOf({})).toMatchObject([{ state: 'failing', cause: `403: ${REFUSAL}` }]);
+  expect(await routesOf(OFFICE)).toMatchObject([{ state: 'serving' }]);
+  const { code, stdout } = await rendergate(['explain', '--url', 'http://wiki.test/', ...inputs({})]);
+  expect([code, stdout]).toEqual([1, expect.stringContaining(`403: ${REFUSAL}`)]);
 });
 
-it('the plan lists what a new setting finds, and allows it', async () => {
+it('the plan lists the routes that a new setting closes, and holds it', async () => {
   const { code, stdout } = await rendergate(['diff', '--resources', cluster({}), '--config', required]);
-  expect(stdout).toContain('Required protection: 1 route has no access rule');
-  expect([code, stdout]).toEqual([0, expect.stringContaining('http://wiki.test/: HTTPRoute shop/wiki, spec.rules[0]')]);
+  expect(stdout).toMatch(/wiki\.test\/.*requiredProtection lists the host/);
+  expect([code, stdout]).toEqual([1, expect.stringContaining('accept-loss')]);
 });

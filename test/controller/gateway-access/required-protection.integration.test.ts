@@ -12,6 +12,7 @@ import {
 import { withCheckedCluster } from '../checked-cluster.js';
 import { backendRef, gatewayClass, HTTP_LISTENER, prefixRule } from '../gateway-objects.js';
 import { SHARED_HOSTS } from '../host-ownership/objects.js';
+import { upgradeReports } from '../safe-defaults/upgrade.js';
 import { passthroughListener, tcpListener } from '../streams/objects.js';
 import { edge, own, parent, route, users } from './objects.js';
 
@@ -63,10 +64,10 @@ const challengeRule = (more) => ({
 });
 const rewrite = { type: 'URLRewrite', urlRewrite: { path: { type: 'ReplaceFullPath', replaceFullPath: '/' } } };
 
-/** The URL in the denial, or undefined if the change is admitted. */
-async function exposedBy(cluster, object) {
+/** The host in the denial, or undefined if the change is admitted. */
+async function deniedFor(cluster, object) {
   const { allowed, message } = await cluster.review(object);
-  return allowed ? undefined : (/(\S+) (?:would|may) reach/.exec(message)?.[1] ?? message);
+  return allowed ? undefined : (/requiredProtection lists (\S+),/.exec(message)?.[1] ?? message);
 }
 
 const withStored = (objects, test, settings = {}) =>
@@ -78,57 +79,75 @@ const withStored = (objects, test, settings = {}) =>
   });
 
 describe('a new object', () => {
-  const url = `http://${WIKI}/`;
-
-  it('is denied with the URL and the fix', () =>
+  it('is denied with the host and the fix', () =>
     withStored([], async (cluster) => {
       const { message } = await cluster.review(site('shop/wiki', WIKI));
-      expect(message).toContain(`${url} would reach Ingress shop/wiki without an access rule`);
-      expect(message).toMatch(/spec\.rules\[0\][^]*add an allow list/);
+      expect(message).toContain(`requiredProtection lists ${WIKI}, and its route has no access rule`);
+      expect(message).toMatch(/spec\.rules[^]*add an allow list/);
     }));
 
   it('is denied if a listed host has no rule that keeps it private', () =>
     withStored([], async (cluster) => {
       const cases = [
-        [site('shop/wiki', WIKI, { 'deny-source-range': '192.0.2.0/24' }), url],
-        [site('shop/wiki', WIKI, { 'deny-paths': '/admin' }), url],
-        [site('shop/wiki', WIKI, { 'config-backend': 'http-request deny if { path /a }' }), url],
+        [site('shop/wiki', WIKI, { 'deny-source-range': '192.0.2.0/24' }), WIKI],
+        [site('shop/wiki', WIKI, { 'deny-paths': '/admin' }), WIKI],
+        [site('shop/wiki', WIKI, { 'config-backend': 'http-request deny if { path /a }' }), WIKI],
         ...['0.0.0.0/0, ::/0', '0.0.0.0/0', '0.0.0.0/1, 128.0.0.0/2, 192.0.0.0/2', '2000::/3'].map((list) => [
           site('shop/wiki', WIKI, { 'allow-source-range': list }),
-          url,
+          WIKI,
         ]),
-        [nginxSite({ satisfy: 'any', 'auth-secret': 'staff', 'whitelist-source-range': '0.0.0.0/0,::/0' }), url],
-        [nginxSite({ 'configuration-snippet': 'deny 192.0.2.1;' }), url],
-        [nginxSite({ 'configuration-snippet': 'allow all; deny all;' }), url],
-        [site('shop/wiki', 'wiki.test', { 'server-alias': WIKI }), url],
-        [site('shop/wiki', WIKI, {}, ['/oauth2', '/oauth22']), `${url}oauth22`],
-        [site('shop/any', '*.test'), 'http://admin.test/'],
-        [site('shop/any', undefined), 'http://any.internal.test/'],
-        [ingress('shop', 'any', { defaultBackend: to('web') }), 'http://any.internal.test/'],
-        [site('shop/vault', 'vault.public.internal.test'), 'http://vault.public.internal.test/'],
-        [ingress('shop', 'wiki', { rules: [rule(WIKI, ['Prefix', '/', 'later'])] }), url],
-        [wikiRoute(['office', 'public']), url],
-        [wikiRoute(['public'], { rules: [prefixRule('/', 'later')] }), url],
+        [nginxSite({ satisfy: 'any', 'auth-secret': 'staff', 'whitelist-source-range': '0.0.0.0/0,::/0' }), WIKI],
+        [nginxSite({ 'configuration-snippet': 'deny 192.0.2.1;' }), WIKI],
+        [nginxSite({ 'configuration-snippet': 'allow all; deny all;' }), WIKI],
+        [site('shop/wiki', 'wiki.test', { 'server-alias': WIKI }), WIKI],
+        [site('shop/wiki', WIKI, {}, ['/oauth2', '/oauth22']), WIKI],
+        [site('shop/all', '*.internal.test'), '*.internal.test'],
+        [site('shop/all', '*.team.internal.test'), '*.team.internal.test'],
+        [ingress('shop', 'wiki', { rules: [{ host: WIKI }], defaultBackend: to('web') }), WIKI],
+        [site('shop/vault', 'vault.public.internal.test'), 'vault.public.internal.test'],
+        [ingress('shop', 'wiki', { rules: [rule(WIKI, ['Prefix', '/', 'later'])] }), WIKI],
+        [wikiRoute(['office', 'public']), WIKI],
+        [wikiRoute(['public'], { rules: [prefixRule('/', 'later')] }), WIKI],
         [
           wikiRoute(['public'], {
             rules: [{ backendRefs: [backendRef('web', { filters: [authFilter] }), backendRef('admin')] }],
           }),
-          url,
+          WIKI,
         ],
-        [wikiRoute(['public'], { rules: [challengeRule({ filters: [rewrite] })] }), `http://${WIKI}${CHALLENGE}`],
-        [stream('TLSRoute', 'tls'), `https://${WIKI}/`],
+        [wikiRoute(['public'], { rules: [challengeRule({ filters: [rewrite] })] }), WIKI],
+        [stream('TLSRoute', 'tls'), WIKI],
       ];
       const found = [];
-      for (const [object] of cases) found.push(await exposedBy(cluster, object));
+      for (const [object] of cases) found.push(await deniedFor(cluster, object));
       expect(found).toEqual(cases.map(([, expected]) => expected));
     }));
 
-  it('is denied with a URL that no other route takes', () => {
-    const exact = ingress('shop', 'start', { rules: [rule(WIKI, ['Exact', '/docs', 'admin'])] }, OFFICE);
-    return withStored([exact], async (cluster) => {
-      expect(await exposedBy(cluster, site('shop/wiki', WIKI, {}, ['/docs']))).toBe(`${url}docs/any`);
-    });
-  });
+  it('is denied although an older object hides it', () =>
+    withStored([site('shop/wiki', WIKI, OFFICE)], async (cluster) => {
+      expect(await deniedFor(cluster, site('shop/renamed', WIKI))).toBe(WIKI);
+    }));
+
+  it('is admitted with an Event if it names no listed host', () =>
+    withStored([edge('zone', {}, [{ ...HTTP_LISTENER, hostname: '*.internal.test' }])], async (cluster) => {
+      const cases = [
+        [site('shop/wide', '*.test'), ['ListedHostsRefused']],
+        [site('shop/hostless', undefined), ['ListedHostsRefused']],
+        [ingress('shop', 'default', { defaultBackend: to('web') }), ['ListedHostsRefused']],
+        [route('shop/previews', [parent('public')], {}, { hostnames: ['*.test'] }), ['ListedHostsRefused']],
+        [route('shop/inherits', [parent('zone')], {}, { hostnames: [] }), ['HostUnprotected']],
+        [site('shop/guarded', '*.public.internal.test', OFFICE), []],
+        [site('shop/elsewhere', '*.shop.test'), []],
+      ];
+      for (const [object] of cases) await cluster.admit(object);
+      await cluster.files();
+      const reasonsOf = ({ metadata: { name } }) =>
+        cluster.events.filter(
+          ({ message }) => message.startsWith(`shop/${name}: `) && message.includes('requiredProtection'),
+        );
+      expect(cases.map(([object]) => reasonsOf(object).map(({ reason }) => reason))).toEqual(
+        cases.map(([, reasons]) => reasons),
+      );
+    }));
 
   it('is admitted if it exposes nothing', () =>
     withStored([], async (cluster) => {
@@ -157,65 +176,40 @@ describe('a new object', () => {
         stream('TCPRoute', 'tcp'),
       ];
       const found = [];
-      for (const object of objects) found.push(await exposedBy(cluster, object));
+      for (const object of objects) found.push(await deniedFor(cluster, object));
       expect(found).toEqual(objects.map(() => undefined));
     }));
 
-  it('is denied for the deeper names that the wildcard of an Ingress leaves to it', () =>
-    withStored(
-      [site('shop/all', '*.internal.test', OFFICE), site('shop/admin', 'admin.test', OFFICE)],
-      async (cluster) => {
-        expect(await exposedBy(cluster, site('blog/any', undefined))).toBe('http://any.any.internal.test/');
-      },
-    ));
-
   it("is denied if it takes a path from another tenant's protected route", () =>
     withStored([site('shop/wiki', WIKI, OFFICE)], async (cluster) => {
-      expect(await exposedBy(cluster, site('blog/wiki', WIKI, {}, ['/blog']))).toBe(`${url}blog`);
+      expect(await deniedFor(cluster, site('blog/wiki', WIKI, {}, ['/blog']))).toBe(WIKI);
     }));
 });
 
-describe('a request that falls through', () => {
+describe('a change that closes the route of another object', () => {
   const guard = site('shop/admin', 'admin.test', OFFICE);
-  const stored = [guard, site('blog/any', '*.test')];
 
-  it('denies the edit that removes its route, and names the object that it would reach', () =>
-    withStored(stored, async (cluster) => {
-      const { allowed, message } = await cluster.review(site('shop/admin', 'other.test', OFFICE));
-      expect(allowed).toBe(false);
-      expect(message).toContain('http://admin.test/ would reach Ingress blog/any without an access rule');
+  it('is admitted, and says that the requests fall through to a refusal', () =>
+    withStored([guard, site('blog/any', '*.test')], async (cluster) => {
+      const answers = [
+        await cluster.review(site('shop/admin', 'other.test', OFFICE)),
+        await cluster.review(guard, 'DELETE'),
+      ];
+      for (const { allowed, warnings } of answers) {
+        expect([allowed, warnings.join(' ')]).toEqual([true, expect.not.stringContaining('allow list 192')]);
+      }
     }));
 
-  it('gets a warning for a deletion', () =>
-    withStored(stored, async (cluster) => {
-      const { allowed, warnings } = await cluster.review(guard, 'DELETE');
-      expect([allowed, warnings.join(' ')]).toEqual([true, expect.stringContaining('http://admin.test/ would reach')]);
+  it("is admitted for a Gateway, with a warning about the tenant's route", () =>
+    withStored([wikiRoute(['office'])], async (cluster) => {
+      expect(await cluster.admit(edge('office', { ...OFFICE, 'access-exempt-namespaces': 'auth' }))).not.toContain(
+        WIKI,
+      );
+      expect(await cluster.admit(edge('office', {}))).toContain(WIKI);
     }));
-
-  it('is seen on the shared Gateway too', () => {
-    const standby = route('blog/standby', [parent('public')], {}, { hostnames: ['admin.test'] });
-    return withStored(
-      [guard],
-      async (cluster) => {
-        await cluster.admit(standby);
-        const moved = site('shop/admin', 'admin.test', { ...OFFICE, 'prefer-routes': 'true' });
-        expect(await exposedBy(cluster, moved)).toBe('http://admin.test/');
-      },
-      { sharedGateway: 'infra/public' },
-    );
-  });
 });
 
-it("denies a Gateway's change that would expose the routes of other tenants", () =>
-  withStored([wikiRoute(['office'])], async (cluster) => {
-    expect(await exposedBy(cluster, edge('office', {}))).toBe(`http://${WIKI}/`);
-    expect(await exposedBy(cluster, edge('office', { ...OFFICE, 'access-exempt-namespaces': 'shop' }))).toBe(
-      `http://${WIKI}/`,
-    );
-    expect(await exposedBy(cluster, edge('office', { ...OFFICE, 'access-exempt-namespaces': 'auth' }))).toBeUndefined();
-  }));
-
-describe('an exposure that exists', () => {
+describe('a route that is closed already', () => {
   const open = site('shop/wiki', WIKI);
 
   it('blocks no other edit, and no repair', () =>
@@ -228,43 +222,30 @@ describe('an exposure that exists', () => {
         edge('public', {}, [{ ...HTTP_LISTENER, name: 'renamed' }]),
         service('shop', 'web', 8001)[0],
       ];
-      for (const edit of edits) expect(await exposedBy(cluster, edit)).toBeUndefined();
+      for (const edit of edits) expect(await deniedFor(cluster, edit)).toBeUndefined();
     }));
 
-  it('does not excuse another application', () =>
-    withStored([site('blog/any', undefined)], async (cluster) => {
-      expect(await exposedBy(cluster, open)).toBe(`http://${WIKI}/`);
+  it('does not excuse another host', () =>
+    withStored([open], async (cluster) => {
+      const rules = [WIKI, 'admin.test'].map((host) => rule(host, ['Prefix', '/', 'web']));
+      expect(await deniedFor(cluster, ingress('shop', 'wiki', { rules }))).toBe('admin.test');
     }));
-
-  it('changes no traffic', async () => {
-    const filesWith = (settings) => withStored([open], (cluster) => cluster.files(), settings);
-    expect(await filesWith({})).toEqual(await filesWith({ requiredProtection: {} }));
-  });
 });
 
-describe('a host whose routes take too many steps to compare', () => {
-  const numbered = (length, start) => Array.from({ length }, (_, at) => `${start}${at}`);
-  const ruleFor = (type, paths, backend = 'web') => ({
-    matches: paths.map((value) => ({ path: { type, value } })),
-    backendRefs: [backendRef(backend)],
+it('the upgrade check names the routes that were open', async () => {
+  const objects = [
+    site('shop/named', WIKI),
+    site('shop/hostless', undefined),
+    site('shop/guarded', 'admin.test', OFFICE),
+    site('shop/public', 'shop.test'),
+    route('shop/routed', [parent('public')], {}, { hostnames: ['team.internal.test'] }),
+    route('shop/inherits', [parent('office')], {}, { hostnames: ['team.internal.test'] }),
+    stream('TLSRoute', 'tls'),
+  ];
+  expect(await upgradeReports([...base, ...objects], { requiredProtection })).toEqual({
+    named: 'Closed',
+    hostless: 'Changed',
+    routed: 'Closed',
+    wiki: 'Closed',
   });
-  const onWiki = (title, rules, annotations) =>
-    route(title, [parent('public')], annotations, { hostnames: [WIKI], rules });
-  const longPaths = numbered(60, `/${'x'.repeat(400)}`);
-  const costly = onWiki('blog/costly', [ruleFor('RegularExpression', numbered(16, '/.*x.*y'))], OFFICE);
-  const large = (backend, ...more) =>
-    onWiki('shop/large', [ruleFor('PathPrefix', longPaths, backend), ...more], OFFICE);
-  const filtered = { ...ruleFor('PathPrefix', longPaths), filters: [authFilter] };
-
-  it('blocks no change that has a rule, and says what it could not see', () =>
-    withStored([costly, large('web')], async (cluster) => {
-      const { allowed, warnings } = await cluster.review(large('admin'));
-      expect([allowed, warnings.join(' ')]).toEqual([true, expect.stringContaining('hosts of requiredProtection')]);
-    }));
-
-  it('hides no open route of the same change', () =>
-    withStored([costly], async (cluster) => {
-      const { message } = await cluster.review(onWiki('shop/padded', [filtered, prefixRule('/cart', 'web')]));
-      expect(message).toContain(`http://${WIKI}/cart may reach HTTPRoute shop/padded`);
-    }));
 });

@@ -14,6 +14,7 @@ import { Network, PORTS } from '../network.js';
 import { endpointSlice, keyOf, service, SHARED_GATEWAY_SETTING, site } from '../objects.js';
 import type { Tally } from '../tally.js';
 import type { Coverage } from './coverage.js';
+import { ACCEPT_LOSS_ANNOTATION } from '../../../src/config/annotations.js';
 import { makeSiteCertificates, type SiteCertificates } from './certificates.js';
 import type { AccessKeys, Identity } from './keys.js';
 import { REVIEWED_STEPS } from './history.js';
@@ -54,6 +55,7 @@ export class Batch {
   readonly #trials: Trial[];
   readonly #secureContexts = new Map<string, SecureContext>();
   #objects: object[] = [];
+  #settings = {};
   #authUrl = '';
 
   private constructor(
@@ -118,14 +120,25 @@ export class Batch {
     this.network.close();
   }
 
-  /** Each change is stored whatever its verdict, so that the traffic can show whether the verdict was right. */
+  /** The setting closes the open routes, so it comes last. Each change is stored whatever its verdict. */
   async #checkProtection(): Promise<void> {
+    const { installation } = this;
+    const settings = { ...this.#settings, requiredProtection: PROTECTION };
+    const heldDigest = async (): Promise<string | undefined> =>
+      /^rendergate_config_held\{.*digest="([^"]+)"/m.exec((await installation.server.get('/metrics')).text)?.[1];
+    const isServed = (): boolean => installation.published('haproxy.cfg').includes('requiredProtection');
+    installation.configure(settings);
+    await installation.until('the trial of the setting', async () => isServed() || (await heldDigest()) !== undefined);
+    if (!isServed()) installation.configure(settings, {}, { [ACCEPT_LOSS_ANNOTATION]: await heldDigest() });
+    await installation.until('the setting', isServed);
+    await installation.settled();
+    await this.#all((trial) => trial.probeAsStranger());
     for (let step = 0; step < REVIEWED_STEPS; step++) {
       await this.#all((trial) => trial.reviewNextStep());
       await this.#publishNext();
       await this.installation.settled();
       this.#markApplied();
-      await this.#all((trial) => trial.judgeReview());
+      await this.#all((trial) => trial.probeAsStranger());
     }
   }
 
@@ -149,7 +162,7 @@ export class Batch {
     const providers = Object.entries(PROVIDERS).map(
       ([name, one]) => [name, { ...one, jwksUri: `${origin}/${name}` }] as const,
     );
-    installation.configure({
+    this.#settings = {
       ...others,
       ...(hasOwnership && { hostOwnership: { mode: 'first', grants } }),
       ...(hasGlobalAuth && { externalAuth: { global: { url: this.#authUrl, timeout: '30s' } } }),
@@ -160,11 +173,11 @@ export class Batch {
       ...(ownsLimits && { sharedLimits: { port: 8446, timeoutMs: 500 } }),
       ...(hasSharedGateway && SHARED_GATEWAY_SETTING),
       ...(defaultDenyList !== undefined && { defaultAnnotations: { [defaultDenyList]: network.outcast } }),
-      requiredProtection: PROTECTION,
       jwtProviders: Object.fromEntries(providers),
       configBackend: true,
       global: { maxconn: 500 + 50 * this.#trials.length },
-    });
+    };
+    installation.configure(this.#settings);
     installation.store.put(ingressClass, compatibleClassNamed(COMPATIBLE_CLASS), gatewayClass, service('marker/web'));
     if (ownsLimits) installation.store.put(...ownerObjects([network.proxy], await rotated(undefined)));
     if (hasSharedGateway) installation.store.put(...sharedGatewayObjects(this.options.keys));

@@ -16,7 +16,7 @@ import { type Fixtures, manifestsOf, routeObjects } from './manifests.js';
 import type { Arrival, Observer, Pods } from './pods.js';
 import { defaultExclusion, needsHttps } from './operator.js';
 import { layersAt, parentExclusion } from './parents.js';
-import { CHANGES_ADMITTED, ExposureCheck, EXPOSURES_DENIED, type Tester } from './protection.js';
+import { CHANGES_ADMITTED, exposureOf, EXPOSURES_DENIED, reviewOf, type Tester } from './protection.js';
 import { forwardedFor } from './proxy-chains.js';
 import { type Request, Requests } from './requests.js';
 import { exclusion, misrouting, mustServe, trespass } from './rules.js';
@@ -112,7 +112,6 @@ export class Trial {
   readonly #offers = new Set<string>();
   readonly #probes = new Map<string, Probe>();
   readonly #fixtures: Fixtures;
-  #exposureCheck: ExposureCheck | undefined;
 
   constructor(
     readonly seed: number,
@@ -175,24 +174,22 @@ export class Trial {
     }
   }
 
-  /** Reviews the change of the next step. HAProxy must be running the newest one. */
   async reviewNextStep(): Promise<void> {
-    const { timeline, review } = this.around;
-    const send = (request: Request): Promise<Reply> => this.#sendAsBrowser(request);
-    // An old connection may still have the old routes.
-    this.close();
-    const tester = { fixtures: this.#fixtures, review, send };
-    this.#exposureCheck = await ExposureCheck.begin(tester, this.state, this.#stateAt(timeline.stored + 1));
+    const review = await reviewOf(this.#tester, this.state, this.#stateAt(this.around.timeline.stored + 1));
+    if (review?.fault !== undefined) this.#report('admission', review.fault);
+    else if (review !== undefined) this.around.tally.add(review.isDenied ? EXPOSURES_DENIED : CHANGES_ADMITTED);
   }
 
-  /** Compares that review with the traffic, once HAProxy runs the step. */
-  async judgeReview(): Promise<void> {
-    const check = this.#exposureCheck;
-    if (check === undefined) return;
+  /** HAProxy must be running the newest step, with requiredProtection. */
+  async probeAsStranger(): Promise<void> {
+    // An old connection may still have the old routes.
     this.close();
-    const fault = await check.end();
-    if (fault !== undefined) this.#report('admission', fault);
-    else this.around.tally.add(check.isExposure ? EXPOSURES_DENIED : CHANGES_ADMITTED);
+    const exposure = await exposureOf(this.#tester, this.state);
+    if (exposure !== undefined) this.#report('access', exposure);
+  }
+
+  get #tester(): Tester {
+    return { fixtures: this.#fixtures, review: this.around.review, send: (request) => this.#sendAsBrowser(request) };
   }
 
   /** Whether the owners' host has the certificate that it should have after the expiry. Another namespace's is a violation. */

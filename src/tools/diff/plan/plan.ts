@@ -89,7 +89,6 @@ function reportOf(inputs: PlanInputs, rendered: Rendered, { failOn }: ReportOpti
     impact,
     reload,
     hold,
-    ...(rendered.kind === 'compared' && rendered.exposures !== null && { exposures: rendered.exposures }),
     failedOn,
   };
 }

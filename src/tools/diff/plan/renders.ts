@@ -1,7 +1,7 @@
 // Renders the objects with each configuration in turn, and compares the results as the servers and `diff` do.
 import { withSuspectSettings } from '../../../config/settings/suspect-settings.js';
 import { previouslyServed } from '../../../reconcile/newly-quarantined.js';
-import { type Exposure, NO_LOSSES, type RouteLosses } from '../../../render/protocol/traffic.js';
+import { NO_LOSSES, type RouteLosses } from '../../../render/protocol/traffic.js';
 import { UsageError } from '../../../util/usage-error.js';
 import { readOnlyInputs, URLS_NOT_FETCHED } from '../../live/read-only-inputs.js';
 import type { Engine } from '../../offline/engine.js';
@@ -11,8 +11,7 @@ import { changeSince, type ServedChange, stateOf } from '../served-state.js';
 import { hasSameConfiguration, type PlanInputs } from './inputs.js';
 
 export type Rendered = (
-  | { readonly kind: 'refused'; readonly message: string }
-  | (ServedChange & RouteLosses & { readonly kind: 'compared'; readonly exposures: readonly Exposure[] | null })
+  { readonly kind: 'refused'; readonly message: string } | (ServedChange & RouteLosses & { readonly kind: 'compared' })
 ) & {
   /** The titles of the stand-ins. */
   readonly assumed: readonly string[];
@@ -46,8 +45,7 @@ export async function renderBoth(inputs: PlanInputs, checkerSocket?: string): Pr
     const losses = traffic === null ? null : await host.request('routeLosses', { served: traffic, edited });
     const declared = losses === null ? { impacts: [], isDeclared: false, ...NO_LOSSES } : losses;
     const quarantined = previouslyServed(change.quarantined, served);
-    const exposures = await host.request('exposures', null);
-    return { kind: 'compared', ...change, ...declared, quarantined, exposures, assumed, notChecked };
+    return { kind: 'compared', ...change, ...declared, quarantined, assumed, notChecked };
   });
 }
 

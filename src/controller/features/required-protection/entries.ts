@@ -1,0 +1,33 @@
+// The setting requiredProtection (docs/guides/required-protection.md), as a list in which the first match decides.
+import { type RefusedRequests, sortBy } from 'rendergate';
+import { includesHost } from '../../common/hostnames.js';
+import type { ExtraContext } from '../../common/settings.js';
+
+export function requiresProtection({ requiredProtection }: ExtraContext): boolean {
+  return Boolean(requiredProtection?.hosts?.length);
+}
+
+/** Of two patterns that include one host, the more specific has the higher value. */
+export function specificityOf(host: string): number {
+  return host.startsWith('*') ? host.split('.').length : 1000;
+}
+
+/**
+ * The most specific host comes first, and an exception wins a tie.
+ * @param hosts Leaves out the entries that overlap none of these.
+ */
+export function entriesOf({ requiredProtection = {} }: ExtraContext, hosts = ['*']): RefusedRequests[] {
+  const exceptions = (requiredProtection.except ?? []).map((entry): RefusedRequests => {
+    const [host = '', ...elements] = entry.split('/').filter(Boolean);
+    return { host, path: elements.length > 0 ? `/${elements.join('/')}/` : undefined, isExempt: true };
+  });
+  const all = [...exceptions, ...(requiredProtection.hosts ?? []).map((host) => ({ host }))];
+  const overlapping = all.filter(({ host }) => hosts.some((one) => includesHost(host, one) || includesHost(one, host)));
+  return sortBy(overlapping, ({ host }) => -specificityOf(host));
+}
+
+/** A wildcard stands for the names below it that no entry has. @param path Every path of the route starts with it. */
+export function isListed(entries: RefusedRequests[], host: string, path: string): boolean {
+  const entry = entries.find((one) => includesHost(one.host, host) && path.startsWith(one.path ?? ''));
+  return entry !== undefined && !entry.isExempt;
+}
