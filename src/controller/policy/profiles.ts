@@ -64,7 +64,7 @@ export function preloadedProfileOf({ policy, upstream, parents }: Backend): stri
   const { headerNames, proxyHeaders, refusesTrace, https, http2Scheme, blocked, isGrpc, isUnrouted, ...others } =
     policy;
   // The preloaded profiles that forward requests have no access rule, so they have the refusal of requiredProtection.
-  const { timeouts = {}, clientCertificates, unprotected: _, ...rest } = others;
+  const { timeouts = {}, clientCertificates, ...rest } = { ...others, unprotected: undefined };
   const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
   if (clientCertificates || Object.values(timeouts).some(isSet) || Object.values(rest).some(isSet)) return undefined;
   const status = blocked ? 403 : upstream || isUnrouted ? undefined : 500;
