@@ -9,6 +9,7 @@ import type { Server, Target, Upstream } from './model.js';
 import { privateServiceBehind } from './private-services.js';
 import { type PortChoice, portChoice, portInSlice } from './slice-ports.js';
 import { slicesOf } from './slices.js';
+import { unusableEndpoints } from './unusable-endpoints.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
 // EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
@@ -66,7 +67,15 @@ export function lookUpServers(
         `Service ${name} has no cluster IP, so requests go to its endpoints`,
         SAME_IN_NGINX,
       );
-    return endpointsOf(slicesOf(instance, service), portChoice(service, servicePort));
+    const slices = slicesOf(instance, service);
+    const choice = portChoice(service, servicePort);
+    const found = endpointsOf(slices, choice);
+    const unused = unusableEndpoints(service, slices, choice, found.servers.length > 0);
+    if (unused) {
+      const message = `Service ${namespace}/${name} ${unused.cause}; ${unused.fix}`;
+      warn(instance, 'EndpointsUnusable', message, SAME_IN_NGINX);
+    }
+    return found;
   }
 
   const { externalName } = service.spec;

@@ -20,7 +20,7 @@ export function slicesOf(
   return isUsable ? preferred : slices;
 }
 
-function hasEndpoint({ endpoints }: EndpointSlice): boolean {
+export function hasEndpoint({ endpoints }: EndpointSlice): boolean {
   return listOf(endpoints).length > 0;
 }
 
