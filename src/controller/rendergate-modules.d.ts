@@ -274,6 +274,14 @@ declare module 'rendergate' {
   }
   /** The first certificate in a PEM text, or undefined if it is not valid X.509. */
   function parseCertificate(pem: string): CertificateInfo | undefined;
+  /**
+   * The first expiry among the certificates of a PEM chain that clients need, and that certificate's position from 0. They
+   * need no root, and no cross-signed copy of a public root or of a self-signed certificate in either text.
+   */
+  function chainExpiry(
+    chain: string,
+    roots?: string,
+  ): { readonly notAfter: number; readonly index: number } | undefined;
   interface PublicKeyInfo {
     /** The key alone, as a PUBLIC KEY block. */
     readonly pem: string;

@@ -70,6 +70,7 @@ declare const text: typeof import('rendergate').text;
 declare const lines: typeof import('rendergate').lines;
 declare const inspectPem: typeof import('rendergate').inspectPem;
 declare const parseCertificate: typeof import('rendergate').parseCertificate;
+declare const chainExpiry: typeof import('rendergate').chainExpiry;
 declare const parsePublicKey: typeof import('rendergate').parsePublicKey;
 declare const editDistance: typeof import('rendergate').editDistance;
 declare const isoTime: typeof import('rendergate').isoTime;

@@ -7,6 +7,7 @@ import { parsePublicKey, type PublicKeyInfo } from '../x509/public-key.js';
 import { cachedRecently } from '../util/text-cache.js';
 import { writeYaml } from '../util/yaml.js';
 import { type CertificateInfo, parseCertificate } from '../x509/certificate.js';
+import { type ChainExpiry, chainExpiry } from '../x509/chain.js';
 import { type FailOptions, FieldFault, shown, TemplateFault } from './faults.js';
 
 const decodeBase64 = cachedRecently((text) => Buffer.from(text, 'base64').toString('utf8'));
@@ -19,6 +20,8 @@ export const HELPERS = {
   toJson: (value: unknown): string => JSON.stringify(value) ?? 'null',
   toYaml: (value: unknown): string => writeYaml(value, { sortKeys: true }),
   parseCertificate: (pem: string): CertificateInfo | undefined => parseCertificate(String(pem)),
+  chainExpiry: (chain: string, roots?: string): ChainExpiry | undefined =>
+    chainExpiry(String(chain), String(roots ?? '')),
   parsePublicKey: (text: string): PublicKeyInfo | undefined => parsePublicKey(String(text)),
   inspectPem: (block: string, key?: string): PemReport => inspectPem(String(block), String(key ?? '')),
   isoTime: (ms: number): string => new Date(Number(ms)).toISOString().replace('.000Z', 'Z'),

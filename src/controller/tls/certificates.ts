@@ -1,4 +1,4 @@
-import { type CertificateInfo, identifier, isoTime, sha256 } from 'rendergate';
+import { identifier, isoTime, sha256 } from 'rendergate';
 import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
@@ -9,9 +9,11 @@ import {
   hasUnorderedIntermediates,
   isPlaceholder,
   lacksIssuer,
+  type Leaf,
   leafOf,
   pemBundle,
   RECREATE,
+  titleOf,
 } from './secret.js';
 import { securityLevel } from './security-level.js';
 
@@ -75,7 +77,7 @@ function denyBadRenewal(instance: Omit<Instance<Secret>, 'resources'>): void {
 export function warnOutsideValidity(
   instance: Pick<Instance, 'renderSubject' | 'event'>,
   title: string,
-  { notBefore, notAfter }: CertificateInfo,
+  { notBefore, notAfter, expiringIssuer }: Leaf,
   { metric } = { metric: false },
 ): void {
   const subject = `${objectKey(instance)}: ${title}`;
@@ -84,7 +86,9 @@ export function warnOutsideValidity(
     until,
     compatibility: SAME_IN_NGINX,
   });
-  instance.event('Warning', 'CertificateExpired', `${subject} expired at ${isoTime(notAfter)}`, {
+  const expired = `expired at ${isoTime(notAfter)}`;
+  const cause = expiringIssuer ? `has ${titleOf(expiringIssuer)} that ${expired}; replace it in tls.crt` : expired;
+  instance.event('Warning', 'CertificateExpired', `${subject} ${cause}`, {
     from: notAfter,
     metric,
     compatibility: SAME_IN_NGINX,

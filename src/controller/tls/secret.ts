@@ -1,5 +1,13 @@
 // Validates the PEM in a TLS Secret. Messages must never include its data.
-import { base64Decode, type CertificateInfo, fail, type Fault, inspectPem, parseCertificate } from 'rendergate';
+import {
+  base64Decode,
+  type CertificateInfo,
+  chainExpiry,
+  fail,
+  type Fault,
+  inspectPem,
+  parseCertificate,
+} from 'rendergate';
 import type { Secret } from '../common/kubernetes.js';
 import { weakKey, weakSignature } from './security-level.js';
 
@@ -21,9 +29,22 @@ export function isPlaceholder(data: SecretData): boolean {
   return !data?.['tls.crt'] && certificatesOf(data).length === 0;
 }
 
+/** A certificate as clients judge it: `notAfter` is the first expiry among the certificates of its chain that they need. */
+export interface Leaf extends CertificateInfo {
+  /** The position in the chain of the issuer that expires then. Absent if the certificate itself does. */
+  readonly expiringIssuer?: number;
+}
+
 /** The server certificate, or undefined if it is invalid. pemBundle then reports the fault on the Secret. */
-export function leafOf(data: SecretData): CertificateInfo | undefined {
-  return parseCertificate(certificatesOf(data)[0] ?? '');
+export function leafOf(data: SecretData): Leaf | undefined {
+  const certificates = certificatesOf(data);
+  const leaf = parseCertificate(certificates[0] ?? '');
+  if (!leaf || certificates.length === 1) return leaf;
+  // Nearly all issuers outlive their certificates, and then the path through the chain does not matter.
+  if (parseChain(certificates.slice(1)).every(({ notAfter }) => notAfter >= leaf.notAfter)) return leaf;
+  const roots = blocksOf(data?.['ca.crt']).map(({ pem }) => pem);
+  const expiry = chainExpiry(certificates.join(''), roots.join(''));
+  return expiry && expiry.index > 0 ? { ...leaf, notAfter: expiry.notAfter, expiringIssuer: expiry.index } : leaf;
 }
 
 /** Whether an intermediate certificate is not where clients expect it: directly after the one that it issued. */
@@ -124,7 +145,7 @@ export function chainDefect(
 }
 
 /** @param index The position in the chain. */
-function titleOf(index: number): string {
+export function titleOf(index: number): string {
   return index === 0 ? 'a certificate' : `an issuer certificate (number ${index + 1})`;
 }
 
