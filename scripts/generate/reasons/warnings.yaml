@@ -163,6 +163,9 @@ Services and endpoints:
   PortMissing:
     meaning: The Service has no such TCP port, so requests get a 503.
     fix: Use the name or number of one of its ports.
+  EndpointsUnusable:
+    meaning: "The Service has endpoints that can never be used: their `addressType` is `FQDN`, or none has the Service's port. Without other endpoints, requests get a 503."
+    fix: List IP addresses, and name the slice's ports like the Service's. With a selector, correct `targetPort`.
   PortAmbiguous:
     meaning: The backend's port number is the `port` of one Service port, and the `targetPort` of another. As in ingress-nginx, the one with that `targetPort` is used.
     fix: Use the port's name.
@@ -244,8 +247,8 @@ Certificates:
     meaning: The certificate does not cover the host.
     fix: Reissue it, or correct `spec.tls` or `certificateRefs`.
   CertificateExpired:
-    meaning: The certificate has expired.
-    fix: Renew it.
+    meaning: The certificate has expired, or an issuer that [clients need](tls.md#expiry).
+    fix: Renew it, or replace that issuer in `tls.crt`.
   CertificateNotYetValid:
     meaning: The certificate's validity starts in the future.
     fix: Wait, or check the clock of its issuer.
