@@ -20,7 +20,7 @@ function declarations({ sources = [], snippet }) {
     `declare const args: ${snippet ? `${snippets}['${snippet}']` : 'never'};`,
     'declare const count: typeof shared.count, values: typeof shared.selectValues;',
     `declare function snippet<N extends keyof ${snippets}>(`,
-    `name: N, ...args: ${snippets}[N] extends undefined ? [] : [${snippets}[N]]): SafeText;`,
+    `name: N, ...args: ${snippets}[N] extends undefined ? [undefined?, { separator: SafeText }?] : [${snippets}[N]]): SafeText;`,
     // Interfaces are not assignable to Json.
     item &&
       'declare function status(variants: { [V in keyof Parameters<typeof globalThis.status>[0]]: object }): void;',

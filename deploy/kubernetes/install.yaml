@@ -345,7 +345,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.file)"
-                        message: "file names a file, and in the cluster there is none: put the text into code (`rendergate config --inline` does it)"
+                        message: "file names a file, and in the cluster there is none: put the text into code (`rendergate config --inline` does it, and `--as-values` for Helm)"
                       - rule: "!has(self.directory)"
                         message: "directory names a directory, and in the cluster there is none: put each module into code (`rendergate config --inline` does it)"
                     nullable: true
@@ -372,7 +372,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"
-                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                     nullable: true
                 components:
                   type: object
@@ -409,7 +409,7 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                         x-kubernetes-validations:
                           - rule: "!has(self.templateFile)"
-                            message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                            message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                         nullable: true
                       group:
                         pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
@@ -475,7 +475,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"
-                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                     nullable: true
                 outputs:
                   type: object
@@ -533,7 +533,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"
-                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                     nullable: true
                 check:
                   nullable: true

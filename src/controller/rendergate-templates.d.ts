@@ -54,8 +54,12 @@ declare const controller: { readonly [alias: string]: ResourceAccessor };
  * then, and messages still find its lines.
  */
 declare function capture(write: () => void): SafeText;
-/** Runs a snippet of the configuration, which sees `args`. */
-declare function snippet(name: string, args?: { readonly [name: string]: unknown }): SafeText;
+/** Runs a snippet of the configuration, and then its parts NAME/PART. They see `args`. `separator` stands between their texts. */
+declare function snippet(
+  name: string,
+  args?: { readonly [name: string]: unknown },
+  options?: { readonly separator?: SafeText },
+): SafeText;
 /**
  * Counts the text that the function returns against a second `render.maxInstanceBytes`. Use it for text whose size other
  * objects decide.

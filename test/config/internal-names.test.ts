@@ -14,6 +14,7 @@ describe('extends: shipped', () => {
   it.each([
     ['settings', { extraContext: { nbthread: 2 }, watchedResources: { gateways: { enabled: false } } }],
     ['an extension point', { snippets: { 'extra-backend': { template: '  retries 1\n' } } }],
+    ['a part of an extension point', { snippets: { 'extra-backend/mine': { template: '  retries 1\n' } } }],
     ['an extension point that it renders', output("<%~ snippet('extra-global') %>")],
     ['text in a shipped group', component({ template: '# mine' })],
     ['the text of a shipped group', { outputs: { mine: { kind: 'map', template: "<%~ group('hosts') %>" } } }],
@@ -31,6 +32,7 @@ describe('extends: shipped', () => {
       'spec.snippets.frontend-headers: is the name of an internal shipped snippet; rename yours, or',
       { snippets: { 'frontend-headers': { template: '' } } },
     ],
+    ['adds to an internal shipped snippet; add to one of', { snippets: { 'frontend-headers/mine': { template: '' } } }],
     ['is the name of an internal shipped module', { modules: { 'ingress/plan': { code: '' } } }],
     ['spec.components.hosts: is the name of an', { components: { hosts: { effects: ['recordEvent'] } } }],
     ['is the name of an internal shipped output', { outputs: { 'hosts.map': { kind: 'map', template: '' } } }],

@@ -64,7 +64,7 @@ describe('a RenderConfig object', () => {
       spec.snippets['note'] = { templateFile: '/etc/passwd' };
     });
     expect(said).toEqual([
-      'spec.snippets.note.templateFile: "/etc/passwd" names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)',
+      'spec.snippets.note.templateFile: "/etc/passwd" names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)',
     ]);
   });
 

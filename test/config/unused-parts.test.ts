@@ -17,6 +17,7 @@ it.each([
     { snippets: { 'backend-access': EMPTY } },
     /^spec.snippets.backend-access: has no effect, because no template renders it; /,
   ],
+  [{ snippets: { 'extra-fronted/mine': EMPTY } }, 'which does not exist; did you mean "extra-frontend"?'],
   [{ snippets: { 'extra-fronted': EMPTY } }, 'did you mean "extra-frontend"?'],
   [{ snippets: { banner: { template: '# This snippet is mine.' } } }, "call snippet('banner') in one, or remove it"],
   [

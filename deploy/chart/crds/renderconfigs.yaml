@@ -314,7 +314,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.file)"
-                        message: "file names a file, and in the cluster there is none: put the text into code (`rendergate config --inline` does it)"
+                        message: "file names a file, and in the cluster there is none: put the text into code (`rendergate config --inline` does it, and `--as-values` for Helm)"
                       - rule: "!has(self.directory)"
                         message: "directory names a directory, and in the cluster there is none: put each module into code (`rendergate config --inline` does it)"
                     nullable: true
@@ -341,7 +341,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"
-                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                     nullable: true
                 components:
                   type: object
@@ -378,7 +378,7 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                         x-kubernetes-validations:
                           - rule: "!has(self.templateFile)"
-                            message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                            message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                         nullable: true
                       group:
                         pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
@@ -444,7 +444,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"
-                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                     nullable: true
                 outputs:
                   type: object
@@ -502,7 +502,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.templateFile)"
-                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)"
+                        message: "templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it, and `--as-values` for Helm)"
                     nullable: true
                 check:
                   nullable: true

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { wholeOf } from '../code/snippet-parts.js';
 import { type Diagnostics, fieldName, nearest } from '../mistakes/diagnostics.js';
 import { type RenderConfig, type TemplateSource, templatesOf } from '../render-config.js';
 import { entriesOf, ownValue, valueAt } from '../schema/schema-issues.js';
@@ -6,7 +7,7 @@ import { EXTENSION_POINTS } from '../shipped-contract.js';
 
 const QUOTED_NAME = /['"`]([^'"`\n]+)(?=['"`])/g;
 /** A call of `snippet` without a literal name, or a use of the function as a value. */
-const COMPUTED_NAME = /\bsnippet\s*\((?!\s*['"`][\w.-]+['"`]\s*[,)])|[=(,{:]\s*snippet\s*(?:[,;)}]|%>|$)/m;
+const COMPUTED_NAME = /\bsnippet\s*\((?!\s*['"`][\w./-]+['"`]\s*[,)])|[=(,{:]\s*snippet\s*(?:[,;)}]|%>|$)/m;
 
 interface UnusedPart {
   readonly section: 'snippets' | 'modules';
@@ -39,7 +40,10 @@ export function checkUnusedParts(
 }
 
 function unusedSnippets(config: RenderConfig, own: readonly TemplateSource[], base: unknown): UnusedPart[] {
-  const added = config.snippets.filter(({ name }) => valueAt(base, ['spec', 'snippets', name]) === undefined);
+  // A part is rendered with the snippet that it belongs to.
+  const added = config.snippets.filter(
+    ({ name }) => name === wholeOf(name) && valueAt(base, ['spec', 'snippets', name]) === undefined,
+  );
   if (added.length === 0) return [];
   const quoted = new Set(own.flatMap(quotedNames));
   const unnamed = added.map(({ name }) => name).filter((name) => !quoted.has(name));

@@ -1,5 +1,6 @@
 // `extends: shipped` keeps its meaning from release to release, so it refuses what a release may change.
 // An override that was written for other templates can load, and silently lose a rule.
+import { wholeOf } from '../code/snippet-parts.js';
 import type { Diagnostics, FieldPath } from '../mistakes/diagnostics.js';
 import type { RenderConfig, TemplateSource } from '../render-config.js';
 import { entriesOf, ownValue, valueAt } from '../schema/schema-issues.js';
@@ -8,7 +9,7 @@ import { EXTENSION_POINTS } from '../shipped-contract.js';
 
 const PART_KINDS = { modules: 'module', snippets: 'snippet', components: 'component', outputs: 'output' };
 const FOR_THIS_RELEASE = `write it for the templates of this release and set spec.extends to ${SHIPPED_CURRENT}`;
-const SNIPPET_CALL = /\bsnippet\(\s*['"`]([\w.-]+)['"`]\s*[,)]/g;
+const SNIPPET_CALL = /\bsnippet\(\s*['"`]([\w./-]+)['"`]\s*[,)]/g;
 const CELL_READ = /(?:(?<![.\w])(?:values|count)|\bshared\.(?:select|selectValues|count))\(\s*['"`]([\w.-]+)['"`]\s*,/g;
 
 /** Refuses the parts that replace, change or remove a shipped one. Neither document is validated yet. */
@@ -16,11 +17,15 @@ export function refuseInternalNames(own: unknown, shipped: unknown, diagnostics:
   for (const [section, kind] of Object.entries(PART_KINDS)) {
     for (const [name, entry] of entriesOf(valueAt(own, ['spec', section]))) {
       const path = ['spec', section, name];
-      if (valueAt(shipped, path) === undefined || (section === 'snippets' && EXTENSION_POINTS.includes(name))) continue;
+      const target = section === 'snippets' ? wholeOf(name) : name;
+      const isExtensionPoint = section === 'snippets' && EXTENSION_POINTS.includes(target);
+      if (isExtensionPoint || valueAt(shipped, ['spec', section, target]) === undefined) continue;
       const message =
         entry === null
           ? `removes an internal shipped ${kind}; to do that, set spec.extends to ${SHIPPED_CURRENT}`
-          : `is the name of an internal shipped ${kind}; rename yours, or for an override, ${FOR_THIS_RELEASE}`;
+          : target === name
+            ? `is the name of an internal shipped ${kind}; rename yours, or for an override, ${FOR_THIS_RELEASE}`
+            : `adds to an internal shipped ${kind}; add to one of ${EXTENSION_POINTS.join(', ')}, or ${FOR_THIS_RELEASE}`;
       diagnostics.addToName(path, message);
     }
   }

@@ -89,6 +89,10 @@ const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const NAME_HINT = 'name of lowercase letters, digits, "-" and "." (at most 63)';
 export const MODULE_NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?(\/[A-Za-z0-9_][A-Za-z0-9._-]{0,62}){0,8}$/;
 const modulePath = word(MODULE_NAME, `${NAME_HINT}, or path such as ingress/plan`);
+const snippetName = word(
+  /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?(\/[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?)?$/,
+  `${NAME_HINT}, or two with a "/" such as extra-backend/firewall`,
+);
 const group = word(NAME, NAME_HINT);
 const names = orEmpty(z.array(group).default([]));
 
@@ -312,7 +316,7 @@ const spec = z.strictObject({
   controllerResources: orEmpty(z.record(alias, controllerResource).default({})),
   modules: orEmpty(z.record(moduleName, moduleEntry).default({})),
   moduleArchive: text.optional().describe('Further modules, as rendergate config --inline compresses them.'),
-  snippets: orEmpty(z.record(word(NAME, NAME_HINT), snippet).default({})),
+  snippets: orEmpty(z.record(snippetName, snippet).default({})),
   components: z.record(word(NAME, NAME_HINT), component),
   outputs: z.record(z.string(), output),
   check: orEmpty(check.prefault({})),
@@ -342,7 +346,7 @@ export const TEMPLATE_FIELDS = ['template', 'templateFile'] as const;
 export const MODULE_FIELDS = ['code', 'file'] as const;
 
 export function noFilesInCluster(inlineField: string): string {
-  return `names a file, and in the cluster there is none: put the text into ${inlineField} (\`rendergate config --inline\` does it)`;
+  return `names a file, and in the cluster there is none: put the text into ${inlineField} (\`rendergate config --inline\` does it, and \`--as-values\` for Helm)`;
 }
 
 export const NO_DIRECTORIES_IN_CLUSTER =

@@ -39,7 +39,7 @@ spec:
 
   # proxy/snippets.ts has the arguments of those that belong to no feature.
   snippets:
-    # The extension points, which an extending configuration can set. See docs/reference/extension-points.md.
+    # The extension points, which an extending configuration can set or add parts to. See docs/reference/extension-points.md.
     extra-global: { template: "" }
     extra-frontend: { template: "" }
     extra-backend: { template: "" }

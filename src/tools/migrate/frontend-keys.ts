@@ -107,7 +107,10 @@ const blockNetworks: Translation = ({ value, values }) => {
   const lines = ["<% if (args.name === 'http') { %>"];
   while (networks.length > 0)
     lines.push(`http-request deny if { src -n ${networks.splice(0, NETWORKS_PER_LINE).join(' ')} }`);
-  return values.set(['config', 'snippets', 'extra-frontend', 'template'], [...lines, '<% } %>', ''].join('\n'));
+  return values.set(
+    ['config', 'snippets', 'extra-frontend/block-cidrs', 'template'],
+    [...lines, '<% } %>', ''].join('\n'),
+  );
 };
 
 const gzip: Translation = ({ values, settings }) => {
