@@ -11,9 +11,12 @@ const MAX_PLAIN_LENGTH = 2 ** 20;
 /**
  * The document of a loaded configuration with the texts of its template and module files in it, as the cluster takes it; everything
  * else, comments included, stays as it is. `text` is what it was loaded from. Inherited templates stay inherited.
- * The modules of a large configuration go into one archive. Throws ConfigError.
+ * The modules of a large configuration go into one archive, if the reader takes one. Throws ConfigError.
  */
-export function inlineDocument({ text, config }: { readonly text: string; readonly config: RenderConfig }): string {
+export function inlineDocument(
+  { text, config }: { readonly text: string; readonly config: RenderConfig },
+  { canArchive } = { canArchive: true },
+): string {
   const document = parseDocument(text, { uniqueKeys: false });
   // A file that extends may leave out its name; an object cannot.
   if (!document.get('metadata')) document.set('metadata', { name: config.name });
@@ -28,7 +31,7 @@ export function inlineDocument({ text, config }: { readonly text: string; readon
   }
   const own = templatesOf(config).filter(({ template }) => !template.inherited);
   const isLarge = own.reduce((sum, { template }) => sum + template.text.length, 0) > MAX_PLAIN_LENGTH;
-  if (isLarge) {
+  if (isLarge && canArchive) {
     const modules = (config.modules ?? []).filter(({ source }) => !source.inherited);
     for (const { name } of modules)
       if (document.hasIn(['spec', 'modules', name])) document.deleteIn(['spec', 'modules', name]);

@@ -12,7 +12,7 @@
   {{- range $section }}{{ if kindIs "map" . }}{{ $files = concat $files (pick . "templateFile" "file" "directory" | values) }}{{ end }}{{ end }}
 {{- end }}
 {{- with $files }}
-  {{- fail (printf "ownConfig names %v, which is not part of the value; write it inline, or use rendergate manifests --config" (first .)) }}
+  {{- fail (printf "ownConfig names %v, which is not part of the value; write it inline, or make the value with rendergate config --as-values" (first .)) }}
 {{- end }}
 {{- include "rendergate.mergePatch" (list $spec (deepCopy .Values.config)) }}
 {{- with .Values.extraContext }}{{ include "rendergate.mergePatch" (list $spec (dict "extraContext" (deepCopy .))) }}{{ end }}

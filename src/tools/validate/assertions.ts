@@ -11,6 +11,7 @@ import { impactRows, impactSummary } from '../offline/impact.js';
 import { conditionLines } from './conditions.js';
 import type { Executor, Rendered, Reviewed } from './executor.js';
 import { diffTexts, matchText, type Mismatch } from './match-text.js';
+import { requestMismatches } from './requests.js';
 import { describeRejection, type Failure, originOf } from './result.js';
 import { joinLines, type PublicationAssertion, type TextMatcher } from './schema.js';
 import { type Snapshots, snapshotText } from './snapshots.js';
@@ -47,6 +48,7 @@ export class AssertionRunner {
     for (const [object, matcher] of Object.entries(conditions)) this.#conditions(object, matcher);
     for (const [name, matcher] of Object.entries(outputs)) await this.#output(name, matcher, matcher.snapshot === true);
     await this.#checker();
+    await this.#requests();
     return this.#failures;
   }
 
@@ -205,6 +207,16 @@ export class AssertionRunner {
     if (passed === (checker === 'passes')) return;
     const failures = passed ? [{ message: 'the checker accepts the output' }] : describeRejection('the output', faults);
     for (const failure of failures) this.#fail(['checker'], failure);
+  }
+
+  async #requests(): Promise<void> {
+    const { requests } = this.test.assert;
+    if (requests === undefined) return;
+    const view = await this.executor.view(this.rendered);
+    for (const [index, expected] of requests.entries()) {
+      for (const { path, problem, diff } of await requestMismatches(view, expected))
+        this.#fail(['requests', index, ...path], { message: `request ${index + 1}: ${problem}`, diff });
+    }
   }
 
   #fail(path: FieldPath, failure: Failure): void {

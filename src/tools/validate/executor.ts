@@ -15,10 +15,13 @@ import type { ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import type { ImpactReport } from '../../render/protocol/traffic.js';
 import type { WinningPublication } from '../../render/protocol/validation.js';
+import { UsageError } from '../../util/usage-error.js';
+import { type View, viewOfEngine } from '../live/view.js';
 import { requestAbout } from '../offline/admission-request.js';
 import { Engine } from '../offline/engine.js';
 import { ALL_IMPACTS, impactOf } from '../offline/impact.js';
 import type { Change, Fixtures } from './fixtures.js';
+import { type KindOwnership, ownershipByKind } from './ignored-kinds.js';
 import { describeRenderFault, TestAborted } from './result.js';
 
 export interface Rendered extends Extract<ReconcileReply, { kind: 'rendered' }> {
@@ -108,6 +111,21 @@ export class Executor {
     await this.#host.accept(render);
     const result = await this.#engine.preview(change);
     return result.kind === 'fault' ? result.faults[0] : undefined;
+  }
+
+  /** What the render serves, as `explain` reads it. */
+  async view({ render }: Rendered): Promise<View> {
+    await this.#host.accept(render);
+    try {
+      return await viewOfEngine(this.#engine);
+    } catch (error) {
+      throw error instanceof UsageError ? new TestAborted('error', { message: `requests: ${error.message}` }) : error;
+    }
+  }
+
+  /** Which kinds have an object of this controller, in the latest render. */
+  ownership({ extraContext }: Fixtures): KindOwnership {
+    return ownershipByKind({ ...this.config, extraContext }, this.#engine.cluster);
   }
 
   close(): Promise<void> {

@@ -3,6 +3,7 @@ import { AssertionRunner } from './assertions.js';
 import { compareRenders, shuffled } from './determinism.js';
 import type { Executor, Reviewed } from './executor.js';
 import { withChange } from './fixtures.js';
+import { ignoredKinds, type KindOwnership } from './ignored-kinds.js';
 import { describeRejection, type Failure, TestAborted, type TestResult } from './result.js';
 import type { Snapshots } from './snapshots.js';
 import type { TestCase } from './test-file.js';
@@ -26,14 +27,18 @@ export async function runTest(test: TestCase, executor: Executor, snapshots: Sna
 async function evaluate(test: TestCase, executor: Executor, snapshots: Snapshots): Promise<readonly Failure[]> {
   let { fixtures } = test;
   let judgement: Reviewed | undefined;
+  const ownership: KindOwnership[] = [];
   if (test.change !== undefined) {
     const base = await executor.render(fixtures);
+    ownership.push(executor.ownership(fixtures));
     const { passed, faults } = await executor.check(base);
     if (!passed) return describeRejection('the fixtures before the change', faults);
     judgement = await executor.review(base, test.change);
     if (judgement.decision.kind === 'allowed') fixtures = withChange(fixtures, test.change);
   }
   const rendered = await executor.render(fixtures);
+  const ignored = ignoredKinds([...ownership, executor.ownership(fixtures)], test.assert);
+  if (ignored.length > 0) return ignored.map((message) => ({ message }));
   const failures = await new AssertionRunner(test, rendered, executor, snapshots).run(judgement);
   const reordered = await executor.render({ ...fixtures, objects: shuffled(fixtures.objects, test.name) });
   return [...failures, ...compareRenders(rendered, reordered)];

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { hintFor } from '../../config/mistakes/diagnostics.js';
 import { STATUS_VARIANTS } from '../../render/protocol/status.js';
+import { UsageError } from '../../util/usage-error.js';
+import { parseRequest } from '../explain/parse-request.js';
 
 /** A mapping that rejects unknown fields and suggests the nearest known one. */
 function fields<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.core.$strict> {
@@ -68,7 +70,33 @@ const publication = fields({
 
 const statusVariants = nonEmpty(fields(Object.fromEntries(STATUS_VARIANTS.map((name) => [name, mapping.optional()]))));
 
+const request = fields({
+  url: text,
+  method: text.optional(),
+  headers: z.record(z.string(), z.string()).optional(),
+  source: text.optional(),
+  service: oneOrMore(text.regex(/^[^/\s]+\/[^/\s]+$/, 'must be NAMESPACE/NAME or NAMESPACE/NAME:PORT')).optional(),
+  status: z.int().min(100, 'must be an HTTP status').max(599, 'must be an HTTP status').optional(),
+  object: text.optional(),
+  explanation: textMatcher.optional(),
+}).transform(({ url, method, headers = {}, source, ...expected }, context) => {
+  if (Object.keys(expected).length === 0)
+    context.addIssue('has no assertion; add service, status, object or explanation');
+  if (expected.service !== undefined && expected.status !== undefined)
+    context.addIssue('status is an answer of HAProxy itself, so it cannot be combined with service');
+  try {
+    const header = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
+    return { request: parseRequest({ url, method, header, source }), ...expected };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    // The fields have the names of explain's options.
+    context.addIssue(error.message.replaceAll(/--(?=url|method|header|source)/g, ''));
+    return z.NEVER;
+  }
+});
+
 const assertions = fields({
+  requests: nonEmpty(z.array(request)).optional(),
   outputs: nonEmpty(z.record(z.string(), outputMatcher)).optional(),
   publications: nonEmpty(z.array(publication)).optional(),
   events: linesMatcher.optional(),
@@ -123,5 +151,6 @@ export type Assertions = z.output<typeof assertions>;
 export type ChangeSpec = z.output<typeof change>;
 export type FixturesSpec = z.output<typeof fixtures>;
 export type PublicationAssertion = z.output<typeof publication>;
+export type RequestAssertion = z.output<typeof request>;
 export type TextMatcher = z.output<typeof textMatcher>;
 export type TlsSecretSpec = z.output<typeof tlsSecret>;
