@@ -27,7 +27,7 @@ async function workspace(name, { lists = {}, objects = [], edit = (text) => text
 
   const [http, https, status] = await freePorts(3);
   const text = read(`examples/extensions/${name}/rendergate.yaml`);
-  const document = parse(edit(text).replaceAll('https://lists.example.org', origin.origin));
+  const document = parse(edit(text).replaceAll(/https:\/\/\w+\.example\.org/g, origin.origin));
   document.spec.extraContext = {
     ...document.spec.extraContext,
     bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },

@@ -22,7 +22,7 @@ spec:
         <%= network %> blocked
         <% } %>
   snippets:
-    extra-frontend:
+    extra-frontend/block-list:
       template: |
         http-request deny if { src,map_ip(blocked-addresses.map) -m found }
         <% for (const agent of extraContext.myBlockedAgents) { %>

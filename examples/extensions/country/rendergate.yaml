@@ -5,13 +5,13 @@ spec:
   extends: shipped
   http:
     origins:
-      https://lists.example.org: { interval: 24h, maxBytes: 16000000 }
+      https://geo.example.org: { interval: 24h, maxBytes: 16000000 }
   outputs:
     countries.map:
       kind: map
       maxBytes: 16000000
       template: |
-        <% const list = http.fetch('https://lists.example.org/countries.csv') ?? '';
+        <% const list = http.fetch('https://geo.example.org/countries.csv') ?? '';
         for (const line of list.split('\n')) {
           if (line.trim() === '') continue;
           const [, network, country] = /^([\da-fA-F.:]+\/\d+),([A-Z]{2})\r?$/.exec(line) ?? [];
@@ -20,6 +20,6 @@ spec:
         <%= network %> <%= country %>
         <% } %>
   snippets:
-    extra-frontend:
+    extra-frontend/country:
       template: |
         http-request set-header X-Country %[src,map_ip(countries.map,ZZ)]

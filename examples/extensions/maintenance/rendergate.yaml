@@ -17,7 +17,7 @@ spec:
   outputs:
     maintenance/: { kind: text, cell: { group: my-maintenance, name: pages } }
   snippets:
-    extra-backend:
+    extra-backend/maintenance:
       template: |
         <% const { namespace, name } = args.object.metadata; %>
         <% if (resources.maintenances.find(namespace, name)) { %>

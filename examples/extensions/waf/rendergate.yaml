@@ -1,4 +1,4 @@
-# Has a Coraza agent inspect the requests of annotated Ingresses and routes. agent.yaml runs the agent.
+# Has a Coraza agent inspect the requests of annotated Ingresses, routes and Gateways. agent.yaml runs the agent.
 # See docs/guides/waf.md.
 apiVersion: rendergate.dev/v1alpha1
 kind: RenderConfig
@@ -8,6 +8,80 @@ spec:
     myWafAgent: coraza.waf.svc.cluster.local:9000
     # The rules that a tenant may skip. agent.yaml needs a line for each.
     myWafSkippableRules: ["913100", "920350", "930120", "932160", "941100", "941110", "941160", "942100"]
+  # The code below reads these kinds, but acts only on this controller's objects. So the webhook can still skip the others.
+  watchedResources:
+    gatewayclasses: { ownership: { by: controller } }
+    gateways: { ownership: { by: class } }
+    listenersets: { ownership: { by: parent } }
+  modules:
+    my-waf:
+      code: |
+        import { fail, unique } from 'rendergate';
+
+        const GATEWAY_API = 'gateway.networking.k8s.io';
+        const WEAKEST_FIRST = ['log', 'headers', 'body'];
+
+        /** What an object's annotations ask for, or undefined if that is no inspection. Fails for a wrong value. */
+        export function policyOf({ metadata }, { myWafSkippableRules }) {
+          const annotations = metadata.annotations ?? {};
+          const choice = (name, values) => {
+            const value = annotations[`example.com/${name}`] ?? values[0];
+            const details = { expected: values.join(', '), fix: 'use one of these values, or remove the annotation' };
+            return values.includes(value) ? value : fail(`metadata.annotations["example.com/${name}"]`, 'is not supported', details);
+          };
+          const isOn = choice('waf', ['false', 'true']) === 'true';
+          const mode = choice('waf-mode', ['headers', 'body', 'log']);
+          const skipped = unique(annotations['example.com/waf-skip-rules']?.match(/[^\s,]+/g) ?? []);
+          if (!skipped.every((id) => myWafSkippableRules.includes(id))) {
+            fail('metadata.annotations["example.com/waf-skip-rules"]', 'has a rule that cannot be skipped', {
+              expected: `some of ${myWafSkippableRules.join(', ')}`,
+              fix: 'remove the rule, or ask the operator to add it to myWafSkippableRules',
+            });
+          }
+          return isOn ? { mode, skipped } : undefined;
+        }
+
+        /** The policy of an Ingress or route together with those of its parents. None of them can weaken another. */
+        export function combinedPolicy(object, stores, extraContext) {
+          const ofParent = (parent) => {
+            try {
+              return policyOf(parent, extraContext);
+            } catch {
+              // The parent is denied or quarantined for that mistake. Its routes must not be.
+              return { mode: 'headers', skipped: [] };
+            }
+          };
+          const parents = (object.spec?.parentRefs ?? []).flatMap((ref) => lineOf(parentAt(ref, object, stores), stores, extraContext));
+          const all = [policyOf(object, extraContext), ...parents.map(ofParent)].filter(Boolean);
+          const mode = WEAKEST_FIRST.findLast((one) => all.some((policy) => policy.mode === one));
+          const deciding = all.filter((policy) => mode === 'log' || policy.mode !== 'log');
+          return mode && { mode, skipped: deciding[0].skipped.filter((id) => deciding.every(({ skipped }) => skipped.includes(id))) };
+        }
+
+        /** A Gateway, or a ListenerSet and its Gateway. Empty if that Gateway is missing, or is another controller's. */
+        export function lineOf(parent, stores, { controller }) {
+          const gateway = parent?.kind === 'ListenerSet' ? parentAt(parent.spec?.parentRef, parent, stores) : parent;
+          const className = gateway?.spec?.gatewayClassName;
+          const isOurs = className && stores.gatewayclasses.find('', className)?.spec?.controllerName === controller;
+          return isOurs ? unique([parent, gateway]) : [];
+        }
+
+        function parentAt(ref, child, { gateways, listenersets }) {
+          if (!ref || (ref.group ?? GATEWAY_API) !== GATEWAY_API) return undefined;
+          const store = new Map([['Gateway', gateways], ['ListenerSet', listenersets]]).get(ref.kind ?? 'Gateway');
+          return store?.find(ref.namespace ?? child.metadata.namespace, ref.name);
+        }
+  components:
+    # Denies a Gateway or ListenerSet with a wrong value.
+    my-waf-parents:
+      sources: [gateways, listenersets]
+      group: my-waf-parents
+      kind: text
+      effects: [recordEvent]
+      template: |
+        <% import { lineOf, policyOf } from 'my-waf';
+        const stores = { gatewayclasses: resources.gatewayclasses, gateways: resources.gateways };
+        if (lineOf(item, stores, extraContext).length > 0) policyOf(item, extraContext); %>
   outputs:
     my-waf.conf:
       kind: text
@@ -26,7 +100,7 @@ spec:
           messages coraza-req
         <% } %>
   snippets:
-    extra-global:
+    extra-global/waf:
       template: |
         resolvers my-waf
           parse-resolv-conf
@@ -40,40 +114,38 @@ spec:
           server agent <%= extraContext.myWafAgent %> resolvers my-waf init-addr none maxconn <%= connections %>
         <% } %>
     # The lines of a backend would see only the rewritten path.
-    extra-frontend:
+    extra-frontend/waf:
       template: |
         http-request set-var(txn.my_waf_target) pathq
-    extra-backend:
+    extra-backend/waf:
       template: |
         <%
-        const annotations = args.object.metadata.annotations ?? {};
-        const choice = (name, values) => {
-          const value = annotations[`example.com/${name}`] ?? values[0];
-          const details = { expected: values.join(', '), fix: 'use one of these values, or remove the annotation' };
-          return values.includes(value) ? value : fail(`metadata.annotations["example.com/${name}"]`, 'is not supported', details);
-        };
-        const isOn = choice('waf', ['false', 'true']) === 'true';
-        const mode = choice('waf-mode', ['headers', 'body', 'log']);
+        import { combinedPolicy } from 'my-waf';
+        const stores = { gatewayclasses: resources.gatewayclasses, gateways: resources.gateways, listenersets: resources.listenersets };
+        const { mode, skipped } = combinedPolicy(args.object, stores, extraContext) ?? {};
         const engine = mode === 'body' ? 'my-waf-body' : 'my-waf-headers';
-        const skipped = unique(annotations['example.com/waf-skip-rules']?.match(/[^\s,]+/g) ?? []);
-        if (!skipped.every((id) => extraContext.myWafSkippableRules.includes(id))) {
-          fail('metadata.annotations["example.com/waf-skip-rules"]', 'has a rule that cannot be skipped', {
-            expected: `some of ${extraContext.myWafSkippableRules.join(', ')}`,
-            fix: 'remove the rule, or ask the operator to add it to myWafSkippableRules',
-          });
-        }
+        // HAProxy reserves up to half of its buffer, and needs up to 3 kB for its index of the headers.
+        const safeHeaderBytes = Math.min(16384, Math.floor((Number(extraContext.global?.['tune.bufsize']) || Infinity) / 2) - 3072);
         %>
-        <% if (isOn) { %>
+        <% if (mode) { %>
         filter spoe engine <%= engine %> config my-waf.conf
         <% if (mode === 'body') { %>
         # The agent cannot read a compressed body.
         http-request return status 415 if { req.hdr(content-encoding) -m found }
-        # The wait also ends when HAProxy's buffer is full, so only a request that has ended goes on.
-        acl my_waf_is_tunnel fc_http_major ge 2
-        acl my_waf_has_upgrade req.hdr(upgrade) -m str websocket
-        http-request wait-for-body time 10s at-least 16385 unless my_waf_is_tunnel my_waf_has_upgrade { method GET }
-        http-request deny deny_status 413 if { req.body_size gt 16384 }
-        http-request deny deny_status 413 unless { internal.htx.has_eom } || my_waf_is_tunnel my_waf_has_upgrade { method GET }
+        # The wait also ends when HAProxy's buffer is full. Only a length shows that the whole body has arrived.
+        http-request return status 411 if { req.hdr_cnt(transfer-encoding) gt 0 }
+        http-request deny deny_status 413 if { req.hdr_val(content-length) gt 16384 }
+        http-request wait-for-body time 10s if { req.hdr(content-length) -m found }
+        http-request set-var(txn.my_waf_arrived) req.body_len
+        http-request deny deny_status 413 if { req.hdr_val(content-length),sub(txn.my_waf_arrived) gt 0 }
+        # Over HTTP/2, only its first byte shows that there is a body, and the headers must leave room for that byte.
+        acl my_waf_is_settled fc_http_major lt 2
+        acl my_waf_is_settled req.hdr(content-length) -m found
+        acl my_waf_is_settled var(txn.my_waf_is_tunnel) -m found
+        http-request set-var(txn.my_waf_is_tunnel) bool(1) if { method GET } { req.hdr(upgrade) -m str websocket }
+        http-request wait-for-body time 10s at-least 1 unless my_waf_is_settled
+        http-request return status 411 if !my_waf_is_settled { req.body_len gt 0 }
+        http-request deny deny_status 413 if !my_waf_is_settled { req.len gt <%= safeHeaderBytes %> }
         <% } %>
         # The agent's rules read the options from this header. It replaces a client's copy.
         http-request set-header X-Waf-Options <%= `.${[mode, ...skipped].join('.')}.` %>
