@@ -143,9 +143,9 @@ spec:
         acl my_waf_is_settled req.hdr(content-length) -m found
         acl my_waf_is_settled var(txn.my_waf_is_tunnel) -m found
         http-request set-var(txn.my_waf_is_tunnel) bool(1) if { method GET } { req.hdr(upgrade) -m str websocket }
+        http-request deny deny_status 413 if !my_waf_is_settled { req.len gt <%= safeHeaderBytes %> }
         http-request wait-for-body time 10s at-least 1 unless my_waf_is_settled
         http-request return status 411 if !my_waf_is_settled { req.body_len gt 0 }
-        http-request deny deny_status 413 if !my_waf_is_settled { req.len gt <%= safeHeaderBytes %> }
         <% } %>
         # The agent's rules read the options from this header. It replaces a client's copy.
         http-request set-header X-Waf-Options <%= `.${[mode, ...skipped].join('.')}.` %>
