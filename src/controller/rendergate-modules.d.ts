@@ -88,6 +88,7 @@ declare module 'rendergate' {
       secret: string;
       rank?: string | undefined;
       names?: string[] | undefined;
+      isOutOfDate?: boolean | undefined;
     }): void;
     route(record: TrafficRoute): void;
     backend(record: TrafficBackend): void;
@@ -139,6 +140,7 @@ declare module 'rendergate' {
     backends: { name: string; weight?: number | undefined; failure?: TrafficFailure | undefined }[];
     isExpected?: boolean | undefined;
     isRequired?: boolean | undefined;
+    needsTls?: boolean | undefined;
     isShadowed?: boolean | undefined;
     isUnrouted?: boolean | undefined;
     skipsReservedHosts?: boolean | undefined;

@@ -24,7 +24,8 @@ export function addExplainCommand(root: Command): void {
     .option('--url <url>', 'explain a request for this http or https URL')
     .option('--method <method>', 'method of the request (default: GET)')
     .option('--header <header>', "header of the request, as 'Name: value'; repeatable", repeatable)
-    .option('--source <address>', 'IP address of the client, for allow and deny lists');
+    .option('--source <address>', 'IP address of the client, for allow and deny lists')
+    .option('--insecure', 'for a client that accepts any certificate');
   withClusterByDefault(command);
   withKube(command, ['resources', 'gateway', 'gatewayClass'])
     .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))

@@ -3,6 +3,7 @@ import type { Gateway, ListenerSet } from '../common/gateway-api.js';
 import type { ControllerResources, Instance } from '../common/instance.js';
 import type { LabelSelector, Unchecked } from '../common/kubernetes.js';
 import type { ParentAccess } from './access/types.js';
+import type { Defects } from '../tls/certificate-choice.js';
 
 export interface GatewayInstance extends Instance<Gateway> {
   controller: ControllerResources;
@@ -71,10 +72,9 @@ export type ListenerSpec = Omit<Listener, 'programmed'> & {
 };
 
 /** `secret` is "namespace/name". */
-/** `names` is set if the certificate does not cover the host. */
-export type CrtListEntry = { secret: string; host: string; isEcdsa: boolean; names?: string[] };
-/** `fallback` is the Secret for names without an entry. */
-export type Certificates = { entries: CrtListEntry[]; fallback?: string; fallbackNames?: string[] };
+export type CrtListEntry = Defects & { secret: string; host: string; isEcdsa: boolean };
+/** `fallback` is for names without an entry. */
+export type Certificates = { entries: CrtListEntry[]; fallback?: Defects & { secret: string } };
 export type ClientValidation = { caFile: string; isOptional: boolean };
 export type SocketTls = { strictSni: boolean; validation?: ClientValidation };
 

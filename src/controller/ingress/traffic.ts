@@ -1,6 +1,7 @@
 // Declares the hosts and routes of an Ingress, for traffic impacts and `explain --url`.
 import type { TrafficRoute } from 'rendergate';
 import { listOf } from '../common/fields.js';
+import { wildcardOf } from '../common/hostnames.js';
 import { literalPrefix } from '../common/regex.js';
 import { INGRESS_ENTRY_POINT as entryPoint } from '../common/traffic.js';
 import { isChallengePath, parsePath } from '../common/url-paths.js';
@@ -55,7 +56,12 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
   for (const host of defaultHosts(plan)) {
     const winner = host === '*' ? shared.select('routing', 'route', '=*') : shared.select('routing', 'host', host);
     const record = defaultRoute(host, backendNameAt(plan, plan.fallback ?? 0), defaultField);
-    if (winner === rank) traffic.route({ ...record, isUnrouted: plan.implicitFallback === 'unrouted' || undefined });
+    if (winner === rank)
+      traffic.route({
+        ...record,
+        isUnrouted: plan.implicitFallback === 'unrouted' || undefined,
+        needsTls: needsTls(instance, host),
+      });
   }
   for (const host of unroutedHosts(instance, plan))
     traffic.route(defaultRoute(host, unroutedBackend(rank), 'metadata.annotations'));
@@ -86,6 +92,19 @@ export function ingressRoutesOf(instance: Reader): BackendRoute[] {
   });
 }
 
+/** An entry without a Secret does not count, because TLS may end at a load balancer. */
+function needsTls({ item }: Reader, host: string): true | undefined {
+  const entries = listOf(item.spec?.tls).filter((entry) => entry?.secretName);
+  const names = [host, wildcardOf(host)];
+  return (
+    (entries.some(
+      (entry) => listOf(entry?.hosts).length === 0 || names.some((name) => listOf(entry?.hosts).includes(name)),
+    ) &&
+      host !== '*') ||
+    undefined
+  );
+}
+
 function defaultRoute(host: string, name: string, field: string): TrafficRoute {
   return { entryPoint, table: host, host, path: '/', pathType: 'default', field, backends: [{ name }] };
 }
@@ -112,6 +131,7 @@ function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, s
         field: fields.get(routeKey(host, route)) ?? fields.get(`${host}${path}/`) ?? 'metadata.annotations',
         backends: [{ name: backendNameAt(plan, route.backend) }],
         isExpected: isChallengePath(path) || undefined,
+        needsTls: isChallenge ? undefined : needsTls(instance, host),
       };
     };
     const active = activeRoutes(instance, plan, host, routes);

@@ -52,11 +52,19 @@ export function isUnknown(candidate: Candidate): boolean {
   return candidate.keyType === undefined || isStandIn(candidate);
 }
 
-/** For `traffic.certificate`: if a certificate does not cover all of `host`, the names below that wildcard which it has. */
-export function otherNames(candidate: Candidate | undefined, host: string): { names?: string[] } {
-  if (!candidate || isUnknown(candidate) || covers(candidate, host)) return {};
+/** For `traffic.certificate`: why clients may refuse a certificate. */
+export type Defects = {
+  /** If it does not cover all of the host: the names below that wildcard which it has. */
+  names?: string[];
+  isOutOfDate?: true;
+};
+
+export function defectsOf(candidate: Candidate | undefined, host: string): Defects {
+  if (!candidate || isUnknown(candidate)) return {};
+  const period = candidate.isCurrent ? {} : ({ isOutOfDate: true } as const);
+  if (covers(candidate, host)) return period;
   const names = host.startsWith('*') ? [...candidate.names].filter((name) => name.endsWith(host.slice(1))) : [];
-  return names.length <= MAX_DECLARED_NAMES ? { names } : {};
+  return names.length <= MAX_DECLARED_NAMES ? { names, ...period } : period;
 }
 
 /** Chooses among the certificates of one object, at most one of each key type. If none covers the host, the first is served. */

@@ -2,7 +2,7 @@ import { identifier, isoTime, sha256 } from 'rendergate';
 import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
-import { candidateOf, CLOCK_SKEW_MS, otherNames } from './certificate-choice.js';
+import { candidateOf, CLOCK_SKEW_MS, defectsOf } from './certificate-choice.js';
 import {
   bundleFault,
   chainDefect,
@@ -36,8 +36,8 @@ export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>
   const leaf = leafOf(item.data);
   if (isDefault) {
     shared.publish('default', secret, file);
-    const names = otherNames(candidateOf(undefined, secret, leaf), '*');
-    instance.traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: '*', secret, ...names });
+    const defects = defectsOf(candidateOf(instance.clock, secret, leaf), '*');
+    instance.traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: '*', secret, ...defects });
   }
   if (hasUnorderedIntermediates(item.data)) {
     warn(instance, 'CertificateChainOrder', 'the chain is in the wrong order; follow each certificate with its issuer');

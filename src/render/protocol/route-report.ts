@@ -32,6 +32,9 @@ export function withoutEndpoints(service: string): Diagnosis {
   return { state: 'no-endpoints', cause: `Service ${service} has no ready endpoints`, fix };
 }
 
+/** Starts the cause of a `tlsProblem`. */
+export const TLS_FAILS = 'the TLS handshake fails: ';
+
 /** Stands for a Secret or an object that the readers of a namespace may not know. */
 export const OTHER_NAMESPACE = '(other namespace)';
 
@@ -58,6 +61,8 @@ export interface ReportedRoute extends Diagnosis {
   readonly backends: readonly { readonly service: string; readonly weight: number; readonly servers: Servers }[];
   /** The certificate's Secret as "namespace/name", or "passthrough". */
   readonly tls?: string | undefined;
+  /** Clients refuse that certificate. `state` leaves this out, because the reader can tell that one is being issued. */
+  readonly tlsProblem?: ReportedFinding | undefined;
   readonly http3?: true | undefined;
   readonly access: readonly (Pick<AccessRule, 'type' | 'parent'> & {
     readonly values?: readonly Withheld[] | undefined;
@@ -91,6 +96,8 @@ export interface ReportedObject extends Omit<NamedObject, 'namespace'> {
   /** The end of its certificate, in milliseconds since 1970. */
   readonly expires?: number | undefined;
   readonly quarantine?: { readonly reason: string; readonly effect: string; readonly hosts: readonly string[] };
+  /** The hosts that it asks for, if none of its routes is served. */
+  readonly hosts?: readonly string[] | undefined;
   /** The messages of its Events, if one of its rules fails. */
   readonly warnings?: readonly string[] | undefined;
   readonly findings?: readonly ReportedFinding[] | undefined;

@@ -16,6 +16,30 @@ export function failureText({ cause, fix }: Failure): string {
   return fix === undefined ? cause : `${cause}; ${fix}`;
 }
 
+/** Why a client that verifies certificates fails. */
+export type CertificateFault = 'missing' | 'other-names' | 'out-of-date';
+
+/** @param secrets Those of the certificate. */
+export function certificateFailure(
+  fault: CertificateFault,
+  host: string,
+  secrets = '',
+): { readonly cause: string; readonly fix: string } {
+  if (fault === 'out-of-date')
+    return {
+      cause: `the certificate in Secret ${secrets} has expired or is not valid yet`,
+      fix: 'have its owner renew it',
+    };
+  const cause =
+    fault === 'missing'
+      ? `there is no certificate for ${host}`
+      : `the certificate in Secret ${secrets} is not valid for ${host}`;
+  return {
+    cause,
+    fix: 'name a Secret with a certificate for the host in spec.tls, or in the certificateRefs of the listener',
+  };
+}
+
 export interface AccessRule {
   /** Such as "allow list" or "basic authentication". Rules of one type are compared with each other. */
   readonly type: string;
@@ -193,9 +217,11 @@ export interface NearMiss {
 export interface RequestTrace {
   readonly entryPoint: string;
   /** The object that takes the host there, and its field. */
-  readonly listener?: { readonly object: NamedObject; readonly field?: string | undefined } | undefined;
+  readonly listener?:
+    { readonly object: NamedObject; readonly host: string; readonly field?: string | undefined } | undefined;
   /** "namespace/name" of the Secret, for an HTTPS request. */
   readonly certificate?: string | undefined;
+  readonly certificateFault?: CertificateFault | undefined;
   /** Has only the actions that apply to this request. */
   readonly answer?: Answer | undefined;
   /** Set if there is no answer: a 404, a 400 for a malformed path, or a failed handshake. */
@@ -226,6 +252,7 @@ export interface DeclaredRoute {
   readonly forwards: boolean;
   /** The Service terminates TLS. */
   readonly isPassthrough: boolean;
+  readonly certificateFault?: CertificateFault | undefined;
   /** Another route or listener takes its requests, or none does. */
   readonly shadowed?: { readonly by: NamedObject | undefined; readonly field: string | undefined };
 }

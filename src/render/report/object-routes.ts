@@ -1,8 +1,22 @@
 // The routes of one object, each with its state.
 import { quarantineEffect, type QuarantineEntry } from '../protocol/objects.js';
-import { type Diagnosis, OTHER_NAMESPACE, type ReportedRoute, withoutEndpoints } from '../protocol/route-report.js';
+import {
+  type Diagnosis,
+  OTHER_NAMESPACE,
+  type ReportedFinding,
+  type ReportedRoute,
+  TLS_FAILS,
+  withoutEndpoints,
+} from '../protocol/route-report.js';
 import type { StatusPatch } from '../protocol/status.js';
-import { type Answer, type DeclaredRoute, type Failure, fieldOf } from '../protocol/traffic.js';
+import {
+  type Answer,
+  type CertificateFault,
+  certificateFailure,
+  type DeclaredRoute,
+  type Failure,
+  fieldOf,
+} from '../protocol/traffic.js';
 import type { FaultRecord } from '../traffic/declaration.js';
 import type { BackendServerIndex } from './backend-servers.js';
 import type { TcpService } from './marked-root.js';
@@ -41,9 +55,10 @@ export function isForeign(secrets: string | undefined, namespace: string): boole
 }
 
 function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string | undefined): ReportedRoute {
-  const { entryPoint, answer, isPassthrough, forwards } = route;
+  const { entryPoint, answer, isPassthrough, forwards, certificateFault } = route;
   const { rule, match, canary, certificate, http3 } = answer;
   const isHidden = visible !== undefined && isForeign(certificate, visible);
+  const tls = isPassthrough ? 'passthrough' : isHidden ? OTHER_NAMESPACE : certificate;
   return {
     rule,
     entryPoint,
@@ -51,7 +66,8 @@ function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string 
     backends: answer.backends.flatMap(({ name, service, weight }) =>
       service === undefined ? [] : { service, weight, servers: facts.servers.of(name).main ?? {} },
     ),
-    tls: isPassthrough ? 'passthrough' : isHidden ? OTHER_NAMESPACE : certificate,
+    tls,
+    tlsProblem: certificateFault && tlsProblemOf(certificateFault, match.host, tls),
     ...(http3 && { http3 }),
     access: answer.access.map(({ type, values, parent }) => ({ type, values, parent })),
     actions: [
@@ -61,6 +77,12 @@ function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string 
     isAnswered: !forwards || undefined,
     ...diagnose(route, facts, visible),
   };
+}
+
+function tlsProblemOf(fault: CertificateFault, host: string, secrets: string | undefined): ReportedFinding {
+  const { cause, fix } = certificateFailure(fault, host, secrets);
+  const reason = fault === 'out-of-date' ? 'CertificateExpired' : 'CertificateNameMismatch';
+  return { reason, severity: 'problem', cause: TLS_FAILS + cause, fix };
 }
 
 function diagnose(route: DeclaredRoute, { quarantine, servers }: RouteFacts, visible: string | undefined): Diagnosis {

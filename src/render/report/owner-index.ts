@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { changedKeys, SEPARATOR } from '../../store/snapshot.js';
 import type { Declaration } from '../traffic/declaration.js';
 import { entryPointsWith, handoffAt } from '../traffic/handoffs.js';
@@ -83,7 +84,8 @@ export class OwnerIndex {
     visited.add(place);
     const hasNewWinner =
       (kind === 'listener' && old.listener(entryPoint, host) !== next.listener(entryPoint, host)) ||
-      (kind === 'certificate' && old.certificate(entryPoint, host) !== next.certificate(entryPoint, host)) ||
+      (kind === 'certificate' &&
+        !isDeepStrictEqual(old.certificates(entryPoint, host), next.certificates(entryPoint, host))) ||
       (kind === 'handoff' && handoffAt(old.index, record) !== handoffAt(next.index, record));
     const entryPoints = [...new Set([old, next].flatMap(({ index }) => entryPointsWith(index, entryPoint)))];
     if (hasNewWinner && host.startsWith('*'))

@@ -9,6 +9,7 @@ import * as report from '../protocol/route-report.js';
 import type { DeclaredRoute } from '../protocol/traffic.js';
 import { appliesNow, type LogicalEvent } from '../stages/instance-result.js';
 import { storedIn } from '../session/render-state.js';
+import { certificateFaultOf } from '../traffic/certificate-faults.js';
 import type { Declaration } from '../traffic/declaration.js';
 import { certificateOwnerOf, entryPointsWith, handoffsAbove } from '../traffic/handoffs.js';
 import { describeRoute } from '../traffic/list-routes.js';
@@ -88,7 +89,15 @@ export class PartBuilder {
       // The Events of a quarantined object are those of another revision.
       const findings = facts.quarantine === undefined ? findingsOf(subject, events) : [];
       const warnings = hasFailure(facts, declarations) ? warningsOf(subject, events) : undefined;
-      return { ...about, routes, warnings, ...(findings.length > 0 && { findings }) };
+      const isUnserved = routes.length > 0 || findings.some(({ severity }) => severity === 'unserved');
+      const hosts = isUnserved && facts.declared.length === 0 ? hostsIn(served) : [];
+      return {
+        ...about,
+        routes,
+        warnings,
+        ...(hosts.length > 0 && { hosts }),
+        ...(findings.length > 0 && { findings }),
+      };
     };
     const full = objectFor();
     const isRedacted =
@@ -114,7 +123,9 @@ export class PartBuilder {
       servers: Object.fromEntries([...this.#backends].sort().map((name) => [name, servers.of(name)])),
     };
     const routes = own.flatMap((object) => object.routes);
-    const problems = routes.filter(report.isProblem).length + own.flatMap(lastingProblems).length;
+    const problems =
+      routes.filter((route) => report.isProblem(route) || route.tlsProblem).length +
+      own.flatMap(lastingProblems).length;
     return {
       counts: { routes: routes.length, problems },
       routes: textOf(own),
@@ -182,8 +193,14 @@ export class PartBuilder {
       if (listener && isOthers(listener)) hide('listener', { ...listener.record, rank: undefined, field: undefined });
     }
     for (const handoff of handoffsAbove(index, entryPoint, host).filter(isOthers)) hide('handoff', handoff.record);
-    if (isForeign(certificate, this.namespace))
-      hide('certificate', { entryPoint: certificateOwnerOf(index, entryPoint), host, secret: report.OTHER_NAMESPACE });
+    if (!isForeign(certificate, this.namespace)) return;
+    const fault = certificateFaultOf(this.#router, entryPoint, host);
+    hide('certificate', {
+      entryPoint: certificateOwnerOf(index, entryPoint),
+      host,
+      secret: report.OTHER_NAMESPACE,
+      ...(fault && (fault === 'out-of-date' ? { isOutOfDate: true } : { names: [] })),
+    });
   }
 }
 

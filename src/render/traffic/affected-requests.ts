@@ -63,8 +63,8 @@ function* requestsOfCertificate(
   before: Router,
   after: Router,
 ): Generator<Requests> {
-  const formerNames = before.certificateNames(entryPoint, host);
-  const hasSameNames = sameJson(formerNames ?? null, after.certificateNames(entryPoint, host) ?? null);
+  const formerNames = before.certificates(entryPoint, host)[0]?.names;
+  const hasSameNames = sameJson(formerNames ?? null, after.certificates(entryPoint, host)[0]?.names ?? null);
   if (hasSameNames && before.certificate(entryPoint, host) === after.certificate(entryPoint, host)) return;
   // A certificate that is served for more hosts than it covers can lose one of its names.
   const covered = (hasSameNames ? [] : (formerNames ?? [])).filter((name) => patternsOf(name).has(host));

@@ -33,6 +33,8 @@ export interface CertificateRecord {
   readonly rank?: string;
   /** Set if the certificate does not cover all of `host`: the names below that wildcard which it does cover. */
   readonly names?: readonly string[];
+  /** It has expired, or is not valid yet. */
+  readonly isOutOfDate?: boolean;
 }
 
 export interface Condition {
@@ -75,6 +77,8 @@ export interface RouteRecord {
   readonly isExpected?: boolean;
   /** A setting asks for it, and not its object. So its removal causes a warning. */
   readonly isRequired?: boolean;
+  /** Its object asks for TLS, so it fails without a certificate for its host. */
+  readonly needsTls?: boolean;
   /** It is not rendered, because another object has its match. Only route reports have it. */
   readonly isShadowed?: boolean;
   /** It answers 404 unless a rule of its backend answers first. Other routes take nothing from it. */
@@ -225,7 +229,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'isStream?': flag,
     'hasHttp3?': flag,
   },
-  certificate: { entryPoint: key, host: key, secret: key, 'rank?': key, 'names?': [key] },
+  certificate: { entryPoint: key, host: key, secret: key, 'rank?': key, 'names?': [key], 'isOutOfDate?': flag },
   route: {
     ...place,
     'regex?': { source: text, prefix: text, 'isWhole?': flag, 'length?': number },
@@ -237,6 +241,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'field?': text,
     'isExpected?': flag,
     'isRequired?': flag,
+    'needsTls?': flag,
     'isShadowed?': flag,
     'isUnrouted?': flag,
     'skipsReservedHosts?': flag,

@@ -1,5 +1,6 @@
 import type { Answer, DeclaredRoute } from '../protocol/traffic.js';
 import { answerOf, answersAll, type Kinds, objectOf } from './answer.js';
+import { routeFaultOf } from './certificate-faults.js';
 import { type Handoff, sharingOf } from './handoffs.js';
 import type { Listener, Requests, Resolution, Route, Router } from './router.js';
 import { reversed, scan, type TrafficIndex } from './traffic-index.js';
@@ -10,12 +11,12 @@ export function describeRoute(kinds: Kinds, router: Router, route: Route): reado
 }
 
 /** The host of a route, and its aliases. */
-export function hostsOf(index: TrafficIndex, { record: { entryPoint, host } }: Route): readonly string[] {
+function hostsOf(index: TrafficIndex, { record: { entryPoint, host } }: Route): readonly string[] {
   return [...new Set([host, ...scan(index, 'alias', [entryPoint, host]).map(({ record }) => record.host)])];
 }
 
 /** Another listener's wildcard certificate may cover the host, so only its own counts. */
-function passesTlsThrough(index: TrafficIndex, { owner, record }: Listener): boolean {
+export function passesTlsThrough(index: TrafficIndex, { owner, record }: Listener): boolean {
   if (record.isStream !== true || record.scheme !== 'https') return false;
   return !scan(index, 'certificate', [record.entryPoint, reversed(record.host)]).some((one) => one.owner === owner);
 }
@@ -52,7 +53,8 @@ function describe(kinds: Kinds, router: Router, route: Route, host: string): Dec
     failure,
   };
   const isPassthrough = listener !== undefined && passesTlsThrough(router.index, listener);
-  const described = { entryPoint, answer, forwards: !own.actions.some(answersAll), isPassthrough };
+  const certificateFault = isPassthrough ? undefined : routeFaultOf(router, route, listener, host);
+  const described = { entryPoint, answer, forwards: !own.actions.some(answersAll), isPassthrough, certificateFault };
   if (winner === route || (winner === undefined && failure !== undefined)) return described;
   const taker = winner ?? listener ?? handoff;
   const field = (winner ?? listener)?.record.field;

@@ -52,7 +52,7 @@ function failsHandshake({ index }: Router, { entryPoint }: Requests, { certifica
 export function losesValidCertificate({ requests, before, after }: Sides, { older, newer }: Renders): boolean {
   const { entryPoint, host } = requests;
   const coversHost = (router: Router): boolean =>
-    router.certificateNames(entryPoint, host)?.some((name) => singleLabelPatternsOf(host).includes(name)) ?? true;
+    router.certificates(entryPoint, host)[0]?.names?.some((name) => singleLabelPatternsOf(host).includes(name)) ?? true;
   const hasBoth = before.answer?.certificate !== undefined && after.answer?.certificate !== undefined;
   return hasBoth && host !== '*' && coversHost(older) && !coversHost(newer);
 }

@@ -1,3 +1,4 @@
+import type { CertificateRecord } from './declaration.js';
 import { patternsOf } from './hosts.js';
 import { type Listener, type Requests, type Route, Router } from './router.js';
 import { reversed, scan } from './traffic-index.js';
@@ -13,8 +14,8 @@ export class MemoizedRouter extends Router {
     return this.#once(['listener', entryPoint, host], () => super.listener(entryPoint, host));
   }
 
-  override certificate(entryPoint: string, host: string): string | undefined {
-    return this.#once(['certificate', entryPoint, host], () => super.certificate(entryPoint, host));
+  override certificates(entryPoint: string, host: string): readonly CertificateRecord[] {
+    return this.#once(['certificate', entryPoint, host], () => super.certificates(entryPoint, host));
   }
 
   override onPath(requests: Requests, table: string, host: string): Route[] {

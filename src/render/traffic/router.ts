@@ -46,16 +46,12 @@ export class Router {
 
   /** The Secrets of the most specific certificate. A host can have one for each type of key. */
   certificate(entryPoint: string, host: string): string | undefined {
-    const served = this.#certificates(entryPoint, host);
+    const served = this.certificates(entryPoint, host);
     return served.length === 0 ? undefined : served.map(({ secret }) => secret).join(', ');
   }
 
-  /** The names in that certificate, if a client would refuse it for some of the hosts that it is served for. */
-  certificateNames(entryPoint: string, host: string): readonly string[] | undefined {
-    return this.#certificates(entryPoint, host)[0]?.names;
-  }
-
-  #certificates(entryPoint: string, host: string): readonly CertificateRecord[] {
+  /** The records of those Secrets. */
+  certificates(entryPoint: string, host: string): readonly CertificateRecord[] {
     const owner = certificateOwnerOf(this.index, entryPoint);
     if (owner === undefined) return [];
     for (const pattern of singleLabelPatternsOf(host)) {

@@ -2,6 +2,7 @@ import {
   type AccessRule,
   type Action,
   type Answer,
+  certificateFailure,
   type Failure,
   failureText,
   type NearMiss,
@@ -9,11 +10,13 @@ import {
   type TrafficRequest,
 } from '../protocol/traffic.js';
 import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
+import { certificateFaultOf } from './certificate-faults.js';
 import type { Condition } from './declaration.js';
 import { isRefusedPath, normalPath, otherReadings } from './path-readings.js';
 import { preflightAnswer } from './preflight.js';
 import { sharingOf } from './handoffs.js';
 import { patternsOf } from './hosts.js';
+import { passesTlsThrough } from './list-routes.js';
 import { byPrecedence, type Listener, type Requests, type Route } from './router.js';
 import { Router } from './router.js';
 import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.js';
@@ -87,10 +90,16 @@ function traceAt(
   const resolution = router.resolve(requests);
   const { listener } = resolution;
   const certificate = scheme === 'https' ? router.certificate(entryPoint, host) : undefined;
+  const isTerminated = certificate !== undefined && !(listener && passesTlsThrough(router.index, listener));
   const trace = {
     entryPoint,
-    listener: listener && { object: objectOf(kinds, listener), field: listener.record.field },
+    listener: listener && {
+      object: objectOf(kinds, listener),
+      host: listener.record.host,
+      field: listener.record.field,
+    },
     certificate,
+    certificateFault: isTerminated ? certificateFaultOf(router, entryPoint, host) : undefined,
   };
   const refuse = (refusal: Failure): RequestTrace => ({ ...trace, refusal });
   const answer = preflightAnswer(kinds, router, requests, resolution) ?? answerOf(kinds, router, requests, resolution);
@@ -102,7 +111,7 @@ function traceAt(
       : { ...trace, answer };
   if (scheme === 'https' && certificate === undefined) {
     const failure = listener?.record.failure;
-    const reason = failure === undefined ? `there is no certificate for ${host}` : failureText(failure);
+    const reason = failure === undefined ? certificateFailure('missing', host).cause : failureText(failure);
     return refuse({ cause: `the TLS handshake fails: ${reason}` });
   }
   if (isRefusedPath(path)) {

@@ -41,7 +41,7 @@ async function resultFor(object: string | undefined, options: ExplainOptions): P
   }
   if (object === undefined) throw new UsageError('pass an object, such as ingress/web -n shop, or --url URL');
   if (/^https?:\/\//i.test(object)) throw new UsageError('to explain a request, pass its URL with --url');
-  const misplaced = (['method', 'header', 'source'] as const).find((name) => options[name] !== undefined);
+  const misplaced = (['method', 'header', 'source', 'insecure'] as const).find((name) => options[name] !== undefined);
   if (misplaced !== undefined) throw new UsageError(`--${misplaced} needs --url`);
   const { parseObject, reportOnObject } = await import('./object.js');
   const refIn = ({ watchedResources }: RenderConfig, contextNamespace?: string): ObjectRef =>

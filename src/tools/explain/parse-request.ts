@@ -8,11 +8,14 @@ export interface RequestOptions {
   readonly method?: string | undefined;
   readonly header?: readonly string[] | undefined;
   readonly source?: string | undefined;
+  readonly insecure?: boolean | undefined;
 }
 
 export interface ClientRequest extends TrafficRequest {
   /** The client's IP address. */
   readonly source?: string | undefined;
+  /** The client accepts any certificate. */
+  readonly insecure?: boolean | undefined;
 }
 
 export const DEFAULT_PORTS = { http: 80, https: 443 } as const;
@@ -20,11 +23,11 @@ export const DEFAULT_PORTS = { http: 80, https: 443 } as const;
 const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 
 /** Throws UsageError. */
-export function parseRequest({ url, method = 'GET', header = [], source }: RequestOptions): ClientRequest {
+export function parseRequest({ url, method = 'GET', header = [], source, insecure }: RequestOptions): ClientRequest {
   if (!TOKEN.test(method)) throw new UsageError('--method must be an HTTP method, such as POST');
   if (source !== undefined && isIP(source) === 0)
     throw new UsageError('--source must be one IPv4 or IPv6 address, such as 192.0.2.1');
-  return { ...parseUrl(url), method: method.toUpperCase(), headers: header.map(parseHeader), source };
+  return { ...parseUrl(url), method: method.toUpperCase(), headers: header.map(parseHeader), source, insecure };
 }
 
 /** Keeps the spelling of the path, which the URL class would normalize. */

@@ -12,15 +12,9 @@ import type { Declaration } from '../../render/traffic/declaration.js';
 import { patternsOf } from '../../render/traffic/hosts.js';
 import { NO_TRAFFIC, TrafficDraft, type TrafficIndex } from '../../render/traffic/traffic-index.js';
 import { mapValues, reveal } from '../../render/traffic/withheld.js';
-import { type LiveObject, revisionReader } from '../live/live-objects.js';
+import { revisionReader } from '../live/live-objects.js';
 import type { View } from '../live/view.js';
-
-/** The object in the cluster, if the user may read it. */
-interface Current {
-  /** Set if it is the reported revision. */
-  readonly same?: LiveObject;
-  readonly hasChanged?: boolean;
-}
+import { type Comparison, STALE, UNPUBLISHED } from '../routes/route-state.js';
 
 export class ViewTraffic {
   readonly servers = new Map<string, BackendServers>();
@@ -32,7 +26,7 @@ export class ViewTraffic {
   readonly #declarations: ReportedDeclaration[] = [];
   /** By the word that stands for it in the index. */
   readonly #withheld = new Map<string, { readonly owner: ObjectRef; readonly value: Withheld }>();
-  readonly #current = new Map<string, Promise<Current>>();
+  readonly #current = new Map<string, Promise<Comparison>>();
 
   constructor(private readonly view: View) {
     for (const { namespace, objects, traffic } of view.parts) {
@@ -87,16 +81,12 @@ export class ViewTraffic {
     return { ...rule, values: undefined };
   }
 
-  async hasChanged(ref: ObjectRef): Promise<boolean> {
-    return (await this.#currentOf(ref)).hasChanged === true;
-  }
-
   /** A report locates values only in the route's own object, so the list of a Gateway is read from its annotation. */
   async #networksOfParent({ parent = '', sources }: AccessRule): Promise<readonly string[] | undefined> {
     const [kind, namespace = '', name = ''] = parent.split(/[ /]/);
     const alias = this.view.sources.find((source) => source.kind === kind)?.alias;
     if (alias === undefined || sources === undefined) return undefined;
-    const { same } = await this.#currentOf({ alias, namespace, name });
+    const { same } = await this.comparisonOf({ alias, namespace, name });
     return same?.metadata.annotations?.[`rendergate.dev/${sources}-source-range`]?.match(/[^\s,]+/g) ?? undefined;
   }
 
@@ -107,18 +97,19 @@ export class ViewTraffic {
 
   async #valueOf(word: string): Promise<string | undefined> {
     const withheld = this.#withheld.get(word);
-    return withheld === undefined ? word : reveal(withheld.value, (await this.#currentOf(withheld.owner)).same);
+    return withheld === undefined ? word : reveal(withheld.value, (await this.comparisonOf(withheld.owner)).same);
   }
 
-  #currentOf(ref: ObjectRef): Promise<Current> {
+  /** With the object in the cluster, if the user may read it. */
+  comparisonOf(ref: ObjectRef): Promise<Comparison> {
     return this.#current.getOrInsertComputed(refKey(ref), () => this.#read(ref));
   }
 
-  async #read(ref: ObjectRef): Promise<Current> {
+  async #read(ref: ObjectRef): Promise<Comparison> {
     const source = this.view.sources.find(({ alias }) => alias === ref.alias);
     const object = source && (await this.view.live?.get(source, ref.namespace, ref.name));
     if (source === undefined || object === undefined) return {};
     const isSame = object !== null && revisionReader(source)(object) === this.objects.get(refKey(ref))?.revision;
-    return isSame ? { same: object } : { hasChanged: true };
+    return isSame ? { same: object } : { difference: object === null ? STALE : UNPUBLISHED };
   }
 }

@@ -1,21 +1,19 @@
+import { isDeepStrictEqual } from 'node:util';
 import { refKey } from '../../render/protocol/keys.js';
-import { OTHER_NAMESPACE } from '../../render/protocol/route-report.js';
-import type { NamedObject, RequestTrace } from '../../render/protocol/traffic.js';
+import { type Diagnosis, OTHER_NAMESPACE, TLS_FAILS } from '../../render/protocol/route-report.js';
+import { certificateFailure, type RequestTrace } from '../../render/protocol/traffic.js';
 import { traceRequest } from '../../render/traffic/trace-request.js';
-import { listedEndpoints } from '../live/live-objects.js';
+import { type EndpointLookup, listedEndpoints } from '../live/live-objects.js';
 import type { View } from '../live/view.js';
+import { backendsOf, type Comparison, stateOf } from '../routes/route-state.js';
 import { type KnownEndpoints, predict, type Prediction } from './outcomes.js';
 import type { ClientRequest } from './parse-request.js';
 import { ViewTraffic } from './reported-traffic.js';
+import { type UnservedObjects, unservedObjects } from './unserved-objects.js';
 
-export interface QuarantinedObject {
-  readonly object: NamedObject;
-  readonly reason: string;
-  readonly effect: string;
-}
-
-export interface ExplainedEntryPoint extends RequestTrace, Prediction {
-  readonly quarantined: readonly QuarantinedObject[];
+export interface ExplainedEntryPoint extends RequestTrace, Prediction, UnservedObjects {
+  /** That of the rule's route, as `routes` shows it. */
+  readonly route?: Diagnosis | undefined;
   /** The messages of the owner's Events, if its rule fails. */
   readonly warnings: readonly string[];
   /** The install has not published the newest revision of the rule's object. */
@@ -25,7 +23,7 @@ export interface ExplainedEntryPoint extends RequestTrace, Prediction {
 /** What each entry point does with the request. Adds to the view's gaps. */
 export async function explainRequest(
   view: View,
-  { source, ...request }: ClientRequest,
+  { source, insecure = false, ...request }: ClientRequest,
   traffic = new ViewTraffic(view),
 ): Promise<ExplainedEntryPoint[]> {
   const kinds = new Map([...traffic.objects.values()].map(({ alias, kind }) => [alias, { alias, kind }]));
@@ -35,13 +33,21 @@ export async function explainRequest(
     traces.map(async (given) => {
       const trace = await withAccessValues(given, source !== undefined, traffic);
       const { answer } = trace;
-      const isPending = answer !== undefined && (await traffic.hasChanged(answer.object));
+      const comparison = answer && (await traffic.comparisonOf(answer.object));
+      const lookUp = await endpointLookup(trace, view);
+      const fault = insecure ? undefined : trace.certificateFault;
+      const refusal = fault && certificateFailure(fault, request.host, trace.certificate);
       return {
         ...trace,
-        ...predict(trace, await endpointsOf(trace, view, traffic), source),
-        quarantined: quarantinedIn(trace, request.host, traffic),
+        ...predict(
+          refusal ? { ...trace, answer: undefined, refusal: { ...refusal, cause: TLS_FAILS + refusal.cause } } : trace,
+          endpointsOf(trace, lookUp, view, traffic),
+          source,
+        ),
+        route: comparison && routeState(trace, comparison, lookUp, view, traffic),
+        ...unservedObjects(trace, request.host, traffic),
         warnings: (answer?.failure && traffic.objects.get(refKey(answer.object))?.warnings) ?? [],
-        ...(isPending && { pending: true }),
+        ...(comparison?.difference && { pending: true }),
       };
     }),
   );
@@ -74,14 +80,34 @@ async function withAccessValues(trace: RequestTrace, hasSource: boolean, traffic
   return { ...trace, answer: { ...answer, access: await Promise.all(rules) } };
 }
 
-async function endpointsOf(
+async function endpointLookup({ answer }: RequestTrace, { live }: View): Promise<EndpointLookup> {
+  const services = [...(answer?.backends ?? []), answer?.canary].flatMap((one) => one?.service ?? []);
+  return (await live?.endpoints(services, false)) ?? listedEndpoints;
+}
+
+/** An alias has a row of its own, but the same state unless its certificate differs. */
+function routeState(
+  { entryPoint, answer }: RequestTrace,
+  comparison: Comparison,
+  lookUp: EndpointLookup,
+  view: View,
+  { objects }: ViewTraffic,
+): Diagnosis | undefined {
+  const routes = (answer && objects.get(refKey(answer.object))?.routes) ?? [];
+  const own = routes.filter(
+    (one) => one.entryPoint === entryPoint && one.rule === answer?.rule && isDeepStrictEqual(one.match, answer?.match),
+  );
+  const route = own.find(({ state }) => state !== 'shadowed') ?? own[0];
+  return route && stateOf(route, backendsOf(route, lookUp, view), comparison, view);
+}
+
+function endpointsOf(
   { answer }: RequestTrace,
-  { live, lacksEndpoints }: View,
+  lookUp: EndpointLookup,
+  { lacksEndpoints }: View,
   { servers }: ViewTraffic,
-): Promise<ReadonlyMap<string, KnownEndpoints>> {
+): ReadonlyMap<string, KnownEndpoints> {
   const { backends = [], canary } = answer ?? {};
-  const services = [...backends, canary].flatMap((one) => one?.service ?? []);
-  const lookUp = (await live?.endpoints(services, false)) ?? listedEndpoints;
   return new Map(
     backends.map(({ name, service }) => {
       const own = servers.get(name);
@@ -90,19 +116,4 @@ async function endpointsOf(
       return [name, { main, canary: lookUp(canary?.service, ofCanary) }];
     }),
   );
-}
-
-/** Includes the objects that name the host, because one that is not served at all is in no trace. */
-function quarantinedIn(
-  { answer, listener, nearest }: RequestTrace,
-  host: string,
-  traffic: ViewTraffic,
-): QuarantinedObject[] {
-  const traced = new Set([answer, listener, nearest].flatMap((part) => (part ? refKey(part.object) : [])));
-  const names = answer === undefined ? [host, host.replace(/^[^.]+/, '*')] : [];
-  return [...traffic.objects].flatMap(([key, { alias, namespace, name, kind, quarantine }]) => {
-    if (quarantine === undefined || !(traced.has(key) || names.some((one) => quarantine.hosts.includes(one))))
-      return [];
-    return { object: { alias, namespace, name, kind }, reason: quarantine.reason, effect: quarantine.effect };
-  });
 }

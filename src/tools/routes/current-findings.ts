@@ -11,7 +11,7 @@ const AWAIT_ISSUER = 'wait for cert-manager; if this lasts, see kubectl describe
 
 /** @param live Undefined if it is unknown. */
 export function currentFindings(
-  { findings = [] }: ReportedObject,
+  { findings = [] }: Pick<ReportedObject, 'findings'>,
   live: LiveObject | undefined,
 ): readonly ReportedFinding[] {
   return findings.flatMap((finding): ReportedFinding | [] => {

@@ -1,29 +1,15 @@
-import * as report from '../../render/protocol/route-report.js';
+import type * as report from '../../render/protocol/route-report.js';
 import { reveal } from '../../render/traffic/withheld.js';
-import {
-  changedAt,
-  type EndpointLookup,
-  listedEndpoints,
-  type LiveObject,
-  revisionReader,
-} from '../live/live-objects.js';
-import { PENDING, type View } from '../live/view.js';
+import { changedAt, type EndpointLookup, listedEndpoints, revisionReader } from '../live/live-objects.js';
+import type { View } from '../live/view.js';
 import { currentFindings } from './current-findings.js';
 import { objectText, pathText, type RouteRow, type RouteTable } from './route-row.js';
-
-/** How the cluster's object compares with the reported one. */
-interface Comparison {
-  /** Set if it is the reported revision. */
-  readonly same?: LiveObject;
-  readonly difference?: report.Diagnosis & Pick<RouteRow, 'since'>;
-}
+import { backendsOf, type Comparison, STALE, stateOf, UNPUBLISHED } from './route-state.js';
 
 export type ObjectFinding = report.ReportedFinding & Pick<RouteRow, 'object'>;
 
 type Reported = report.ReportedObject & { readonly namespace: string };
 
-const FIX = 'if this lasts, ask an operator to run rendergate status';
-const STALE = { state: 'stale', cause: 'the object is deleted, and the install still serves it', fix: FIX } as const;
 const UNSEEN = 'the install has not seen the object yet, and may not be its controller';
 const NO_ROUTE = { backends: [], access: [], actions: [] };
 
@@ -107,12 +93,7 @@ async function compare(
       return [];
     }
     const hasRoutes = object !== undefined && object.routes.length > 0;
-    const difference = {
-      state: 'pending',
-      cause: object ? PENDING : UNSEEN,
-      fix: FIX,
-      since: changedAt(current),
-    } as const;
+    const difference = { ...UNPUBLISHED, ...(!object && { cause: UNSEEN }), since: changedAt(current) };
     if (object !== undefined) comparisons.set(object, { difference });
     return hasRoutes ? [] : { object: { kind: source.kind, namespace, name }, ...NO_ROUTE, ...difference };
   });
@@ -121,31 +102,19 @@ async function compare(
 
 function rowOf(
   { kind, namespace, name }: Reported,
-  { isAnswered, ...route }: report.ReportedRoute,
-  { same, difference }: Comparison,
+  route: report.ReportedRoute,
+  comparison: Comparison,
   endpointsOf: EndpointLookup,
-  { lacksEndpoints }: View,
+  view: View,
 ): RouteRow {
-  const backends = route.backends.map(({ service, weight, servers }) => ({
-    service,
-    weight,
-    endpoints: lacksEndpoints
-      ? undefined
-      : endpointsOf(service, servers.ports || servers.addresses ? servers : undefined),
-  }));
+  const { rule, entryPoint, match, tls, http3, actions } = route;
+  const backends = backendsOf(route, endpointsOf, view);
   const access = route.access.map(({ values, ...rule }) => {
-    const revealed = values?.map((value) => reveal(value, same));
+    const revealed = values?.map((value) => reveal(value, comparison.same));
     return { ...rule, values: revealed?.every((value) => value !== undefined) ? revealed : undefined };
   });
-  const row = { object: { kind, namespace, name }, ...route, backends, access };
-  if (difference !== undefined) return { ...row, ...difference };
-  if (lacksEndpoints && (route.state === 'serving' || route.state === 'no-endpoints'))
-    return { ...row, state: 'configured', cause: undefined, fix: undefined };
-  // The leader may not have published the loss of the last Pod yet.
-  const empty = backends.find(({ weight, endpoints }) => weight > 0 && endpoints?.length === 0);
-  return route.state === 'serving' && empty && !isAnswered
-    ? { ...row, ...report.withoutEndpoints(empty.service) }
-    : row;
+  const row = { object: { kind, namespace, name }, rule, entryPoint, match, backends, tls, http3, access, actions };
+  return { ...row, ...stateOf(route, backends, comparison, view) };
 }
 
 function sorted(rows: readonly RouteRow[]): readonly RouteRow[] {

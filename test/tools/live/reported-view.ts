@@ -66,12 +66,14 @@ export async function writtenReports({ host }: Engine, isCompared = false) {
   );
 }
 
-/** What an operator reads from the reports and the objects. */
-export async function reportedView(engine: Engine) {
+/** What an operator reads from the reports and the objects, or the team of one namespace. */
+export async function reportedView(engine: Engine, team?: string) {
   const reports = await writtenReports(engine, true);
   const json = async ({ path }: ApiCall): Promise<unknown> => {
     const [, namespace, resource, name] = PATH.exec(path) ?? [];
-    if (resource === ROUTE_REPORTS.resource) return { items: reports };
+    if (resource === ROUTE_REPORTS.resource && name !== undefined) throw new ApiError(403, 'forbidden');
+    if (resource === ROUTE_REPORTS.resource)
+      return { items: reports.filter(({ metadata }) => (namespace ?? metadata.namespace) === metadata.namespace) };
     const { alias = '' } = engine.config.watchedResources.find((one) => one.alias === resource) ?? {};
     const stored = engine.cluster.objectsOf(alias).filter((one) => (namespace ?? one.namespace) === one.namespace);
     if (name === undefined) return { items: stored.map(({ text = '' }): unknown => JSON.parse(text)) };
@@ -79,7 +81,7 @@ export async function reportedView(engine: Engine) {
     if (found === undefined) throw new ApiError(404, 'not found');
     return JSON.parse(found.text ?? '');
   };
-  return readReports({ json } as unknown as ApiClient, undefined, undefined);
+  return readReports({ json } as unknown as ApiClient, undefined, team);
 }
 
 /** Everything that a reader of the stored object learns. */

@@ -27,12 +27,12 @@ export function publishCrtList(
 ): boolean {
   const lines = [...linesOf(certificates?.entries ?? [], holders, kept), ...linesOfKept(certificates, kept)];
   const ofAnyHost = holders.get('*')?.certificates;
-  const { fallback, fallbackNames } = (ofAnyHost?.fallback ? ofAnyHost : certificates) ?? {};
+  const { fallback } = (ofAnyHost?.fallback ? ofAnyHost : certificates) ?? {};
   const entryPoint = gatewayEntryPoint(renderSubject.namespace, renderSubject.name, port);
   const text = [];
   if (fallback) {
-    text.push(`certs/${certificateFile(fallback)} _default\n`);
-    traffic.certificate({ entryPoint, host: '*', secret: fallback, names: fallbackNames });
+    text.push(`certs/${certificateFile(fallback.secret)} _default\n`);
+    traffic.certificate({ entryPoint, host: '*', ...fallback });
   }
   const withoutEcdsa = namesWithoutEcdsa(lines);
   for (const line of lines) {
@@ -40,7 +40,7 @@ export function publishCrtList(
     const excluded = isEcdsa ? exclusionsOf(line, withoutEcdsa.get(host) ?? []) : '';
     if (excluded === undefined) continue;
     text.push(`certs/${certificateFile(secret)} ${excluded}${host}\n`);
-    traffic.certificate({ entryPoint, host, secret, names: line.names });
+    traffic.certificate({ entryPoint, host, secret, names: line.names, isOutOfDate: line.isOutOfDate });
   }
   if (text.length > 0) shared.publish('crt-list', `${name}.txt`, text.join(''));
   return fallback !== undefined;

@@ -2,7 +2,7 @@
 // certificate. A deeper name that no certificate covers gets the default certificate, which a client rejects either way.
 import { sortBy } from 'rendergate';
 import { isHost, wildcardOf } from '../../common/hostnames.js';
-import { type Candidate, chooseCertificates, otherNames } from '../../tls/certificate-choice.js';
+import { type Candidate, chooseCertificates, defectsOf } from '../../tls/certificate-choice.js';
 import { matchesName } from '../listeners/listeners.js';
 import type { Certificates, CrtListEntry, ListenerSpec } from '../types.js';
 
@@ -27,21 +27,17 @@ export function certificatesOf(listeners: TlsListener[], sharing: PortSharing): 
   const isDefault = sharing === 'nobody' || !broadest?.listener.hostname;
   const chosen = certificatesByName(specificFirst, isDefault ? fallback : undefined);
   const entries = [...chosen].flatMap(([host, candidates]) =>
-    candidates.map((one) => ({ secret: one.secret, host, isEcdsa: one.keyType === 'ec', ...otherNames(one, host) })),
+    candidates.map((one) => ({ secret: one.secret, host, isEcdsa: one.keyType === 'ec', ...defectsOf(one, host) })),
   );
-  const { names: fallbackNames } = otherNames(isDefault ? fallback : undefined, '*');
-  return { entries, ...(fallback && { fallback: fallback.secret }), ...(fallbackNames && { fallbackNames }) };
+  if (!fallback) return { entries };
+  return { entries, fallback: { secret: fallback.secret, ...defectsOf(isDefault ? fallback : undefined, '*') } };
 }
 
 /** A kept host needs a line of its own, or it would get the certificate of the wildcard that it is kept from. */
-export function entriesForKeptHost(
-  { entries, fallback, fallbackNames: names }: Certificates,
-  host: string,
-): CrtListEntry[] {
+export function entriesForKeptHost({ entries, fallback }: Certificates, host: string): CrtListEntry[] {
   const named = entries.filter((entry) => entry.host === host);
   const covering = named.length > 0 ? named : entries.filter((entry) => entry.host === wildcardOf(host));
-  const chosen =
-    covering.length === 0 && fallback ? [{ secret: fallback, isEcdsa: false, ...(names && { names }) }] : covering;
+  const chosen = covering.length === 0 && fallback ? [{ ...fallback, isEcdsa: false }] : covering;
   return chosen.map((entry) => ({ ...entry, host }));
 }
 

@@ -25,7 +25,7 @@ export function useCertificates(
 ): Certificates {
   const served = listeners.filter(({ listener }) => isValid(listener));
   const certificates = certificatesOf(served, sharing);
-  const used = new Set([certificates.fallback, ...certificates.entries.map(({ secret }) => secret)]);
+  const used = new Set([certificates.fallback?.secret, ...certificates.entries.map(({ secret }) => secret)]);
   for (const secret of unique(served.flatMap(({ candidates }) => candidates.map((one) => one.secret)))) {
     if (used.has(secret)) instance.shared.publish('secret', secret, certificateFile(secret));
     else warn(instance, 'CertificateUnused', `Secret ${secret} is not used on port ${port}: another takes precedence`);

@@ -8,11 +8,12 @@ import { isLeftToRoutes, listenerCertificates } from '../../features/shared-gate
 import {
   type Candidate,
   candidateOf,
+  type Defects,
+  defectsOf,
   FIT,
   type Fit,
   fitOf,
   isUnknown,
-  otherNames,
 } from '../../tls/certificate-choice.js';
 import { certificateFile } from '../../tls/certificates.js';
 import { leafOf } from '../../tls/secret.js';
@@ -20,13 +21,11 @@ import { leafOf } from '../../tls/secret.js';
 export type Chooser = Pick<Instance, 'shared' | 'resources' | 'clock' | 'extraContext'>;
 
 /** The certificates of one object for a name, or the default certificate. */
-export type Offer = {
+export type Offer = Defects & {
   /** One for each key type. `file` is the path in the output. */
   certificates: { file: string; secret: string }[];
   hasEcdsa: boolean;
   fit: Fit;
-  /** Set if the certificate does not cover the name. */
-  names?: string[];
   /** That of the object. The default certificate has none. */
   rank: Rank | null;
   /** As in ingress-nginx, the default certificate replaces one for other names, even if it has other names too. */
@@ -142,7 +141,7 @@ export function offerFrom(chosen: (Candidate & { file: string })[], name: string
     certificates: chosen.map(({ file, secret }) => ({ file, secret })),
     hasEcdsa: chosen.some(({ keyType }) => keyType === 'ec'),
     fit: !chosen[0] || isUnknown(chosen[0]) ? FIT.good : fitOf(chosen[0], name),
-    ...otherNames(chosen[0], name),
+    ...defectsOf(chosen[0], name),
     rank,
   };
 }
