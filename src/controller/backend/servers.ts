@@ -73,7 +73,7 @@ export function lookUpServers(
     const unused = unusableEndpoints(service, slices, choice, found.servers.length > 0);
     if (unused) {
       const message = `Service ${namespace}/${name} ${unused.cause}; ${unused.fix}`;
-      warn(instance, 'EndpointsUnusable', message, SAME_IN_NGINX);
+      warn(instance, 'EndpointsUnusable', message, unused.isSameInNginx ? SAME_IN_NGINX : undefined);
     }
     return found;
   }

@@ -10,7 +10,7 @@ export function unusableEndpoints(
   slices: readonly EndpointSlice[],
   port: PortChoice,
   hasServers: boolean,
-): { cause: string; fix: string } | undefined {
+): { cause: string; fix: string; isSameInNginx?: boolean } | undefined {
   if (slices.some((slice) => slice.addressType === 'FQDN' && hasEndpoint(slice))) {
     return {
       cause: 'has endpoints of the addressType FQDN, which are not used',
@@ -24,6 +24,8 @@ export function unusableEndpoints(
     return {
       cause: `has no EndpointSlice with ${port.name === '' ? 'an unnamed port' : `a port named ${port.name}`}`,
       fix: "give the slice's ports the names of the Service's ports, and a number",
+      // In ingress-nginx, a numeric targetPort stands in for a port that the slice lacks.
+      isSameInNginx: typeof port.targetPort === 'string',
     };
   }
   // Kubernetes writes these slices. It leaves out only a targetPort that names no port of the Pods.
@@ -31,6 +33,7 @@ export function unusableEndpoints(
   return {
     cause: `has no Pod with a port named ${port.targetPort}`,
     fix: "correct the Service's targetPort, or name the container's port",
+    isSameInNginx: true,
   };
 }
 
