@@ -46,7 +46,7 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
 
   AuthServiceMissing: BROKEN,
   BackendIgnored: BROKEN,
-  CertificateExpired: { ...BROKEN, fix: 'renew the certificate' },
+  CertificateExpired: { ...BROKEN, fix: 'renew the certificate, and store it with its current issuers' },
   CertificateNameMismatch: { ...BROKEN, fix: 'reissue the certificate, or correct spec.tls or the certificateRefs' },
   CertificateNotYetValid: { ...BROKEN, fix: "wait, or check the clock of the certificate's issuer" },
   ClientAuthWithoutTls: { ...BROKEN, fix: 'give each rule a host with a certificate, or remove auth-tls-secret' },
@@ -70,6 +70,7 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
   BackendNotFound: AS_ROUTES,
   BackendSecretUnusable: AS_ROUTES,
   DestinationRefused: AS_ROUTES,
+  EndpointsUnusable: AS_ROUTES,
   ExternalNameAddress: AS_ROUTES,
   ExternalNameLocal: AS_ROUTES,
   ExternalNameUnusable: AS_ROUTES,
