@@ -122,6 +122,14 @@ operators: []
 # (docs/guides/upgrade.md#the-upgrade-check) first. `rendergate manifests` ignores it.
 upgradeCheck: true
 
+# Makes `helm upgrade` and `helm rollback` wait until the proxies serve the configuration
+# (docs/guides/configure.md#waiting-for-a-change). `rendergate manifests` ignores it.
+waitForProxies: true
+
+# How long each hook (docs/guides/upgrade.md#deadlines) may run. Keep Helm's `--timeout` a minute above it.
+# `rendergate manifests` ignores it.
+hookTimeoutSeconds: 240
+
 # Gives Argo CD the upgrade check as a PreSync hook (docs/guides/install-gitops.md#argo-cd). Helm and `rendergate
 # manifests` ignore it.
 preSyncCheck: false

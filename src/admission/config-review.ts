@@ -6,18 +6,21 @@ import { API_VERSION, KIND } from '../config/schema/schema.js';
 import { IMAGE_ANNOTATION, SKIP_CHECK_ANNOTATION } from '../config/annotations.js';
 import type { ReviewHttpCall } from './admission.js';
 import type { AdmissionRequest } from './decode-review.js';
-import { denied, type Judgement, withoutWork } from './decision.js';
-import { message, truncate, warningLine } from './messages.js';
+import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
+import { message, truncate, unjudgedMessage, warningLine } from './messages.js';
 import { namespaceOf, printable } from './reviewed-change.js';
 import { textOf } from '../store/canonical.js';
 
 export type ConfigVerdict =
   { readonly kind: 'passed' } | { readonly kind: 'refused' | 'unchecked'; readonly message: string };
 
+/** `busy`: the check could not run or end in time, so a retry can get a verdict. */
+type CheckAnswer = ConfigVerdict | { readonly kind: 'busy'; readonly message: string };
+
 type ConfigCall = Pick<ReviewHttpCall, 'timeout' | 'receivedAt' | 'signal'>;
 
 /** Renders a configuration without objects and runs the checker, within the time of the call. */
-export type ConfigCheck = (config: RenderConfig, call: ConfigCall) => Promise<ConfigVerdict>;
+export type ConfigCheck = (config: RenderConfig, call: ConfigCall) => Promise<CheckAnswer>;
 
 export interface ConfigReviewOptions {
   /** Parses and compiles an object; throws ConfigError with every mistake. */
@@ -37,6 +40,7 @@ const TOO_LARGE = 'too large to compile during admission: check its status for e
 const DELETED =
   'rendergate uses this RenderConfig: after its deletion, running and new servers keep using the last accepted version';
 const EFFECT = 'effect: the change was not admitted; the running configuration is unchanged';
+const BUSY_FIX = `retry; if it persists, give rendergate more CPU, or set the annotation ${SKIP_CHECK_ANNOTATION}: "true"`;
 
 const [GROUP] = API_VERSION.split('/');
 
@@ -100,7 +104,7 @@ async function judge(
   request: AdmissionRequest,
   parse: ConfigReviewOptions['parse'],
   notes: readonly string[],
-  check: (config: RenderConfig) => Promise<ConfigVerdict> | undefined,
+  check: (config: RenderConfig) => Promise<CheckAnswer> | undefined,
 ): Promise<Judgement> {
   const { object = {} } = request;
   if (JSON.stringify(object).length > MAX_CHARACTERS) return allowed('large', [TOO_LARGE]);
@@ -112,6 +116,7 @@ async function judge(
     return withoutWork(denied('config', denyText(configLabel(request), error)));
   }
   const verdict = annotation(object, SKIP_CHECK_ANNOTATION) === 'true' ? undefined : await check(config);
+  if (verdict?.kind === 'busy') return busyJudgement(verdict.message, BUSY_FIX);
   if (verdict?.kind === 'refused') {
     const fix = `fix:    correct it and apply it again; if it only passes with your objects, set the annotation ${SKIP_CHECK_ANNOTATION}: "true"`;
     const cause = truncate(`${configLabel(request)}: ${verdict.message}`, 1_400);
@@ -120,6 +125,10 @@ async function judge(
   const unchecked =
     verdict?.kind === 'unchecked' ? [`the configuration has not been checked yet: ${verdict.message}`] : [];
   return allowed('config', [...notes, ...(config.warnings ?? []), ...unchecked]);
+}
+
+export function busyJudgement(cause: string, fix = 'retry'): Judgement {
+  return withoutWork(unjudged('busy', unjudgedMessage(cause, fix)));
 }
 
 function allowed(reason: string, warnings: readonly string[]): Judgement {

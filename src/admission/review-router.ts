@@ -2,6 +2,7 @@ import type { ReviewHttpCall } from './admission.js';
 import { answerReview, recordOf } from './answer.js';
 import { CpuShare } from './cpu-share.js';
 import {
+  busyJudgement,
   configLabel,
   type ConfigReviewOptions,
   isConfigReview,
@@ -53,13 +54,13 @@ export class ReviewRouter {
     if (
       decoded.kind === 'request' &&
       (isConfigReview(decoded.request) || isMountedReview(decoded.request, this.options))
-    )
-      return this.#answer(
-        decoded.request,
-        call,
-        configLabel(decoded.request),
-        await this.#judgeConfig(decoded.request, call),
-      );
+    ) {
+      const { request } = decoded;
+      const judgement = await this.#judgeConfig(request, call);
+      // Their webhook fails open so that an outage can be repaired. A busy server is no outage.
+      const mustRetry = judgement.decision.reason === 'busy' && request.operation !== 'DELETE';
+      return this.#answer(request, { ...call, failsOpen: isOpen && !mustRetry }, configLabel(request), judgement);
+    }
     const judge = this.options.judgeInUse();
     return judge === undefined ? this.#withoutConfig(decoded, call) : judge.review(call, decoded);
   }
@@ -68,10 +69,8 @@ export class ReviewRouter {
   async #judgeConfig(request: AdmissionRequest, call: ReviewHttpCall): Promise<Judgement> {
     const review = isConfigReview(request) ? reviewConfig : reviewMounted;
     try {
-      const busy = unjudgedMessage('too many RenderConfigs are sent for review at once', 'retry');
-      return (
-        (await this.#share.spend(() => review(request, this.options, call))) ?? withoutWork(unjudged('busy', busy))
-      );
+      const judgement = await this.#share.spend(() => review(request, this.options, call));
+      return judgement ?? busyJudgement('too many RenderConfigs are sent for review at once');
     } catch {
       const fix = 'retry; if it persists, report a bug with this message';
       return withoutWork(unjudged('internal', unjudgedMessage('internal error in rendergate', fix)));

@@ -5,6 +5,7 @@ import { budgetOf } from '../admission/deadline.js';
 import { GUARD_PREFIX, unsafeLines } from '../check/local/check-guard.js';
 import type { Checker } from '../check/checker.js';
 import type { HaproxyChecker } from '../check/haproxy-checker.js';
+import { BUSY } from '../check/remote/remote-runner.js';
 import { loadConfig } from '../config/load-config.js';
 import { type RenderConfig, templatesOf } from '../config/render-config.js';
 import { withSuspectSettings } from '../config/settings/suspect-settings.js';
@@ -33,10 +34,10 @@ export function configCheck(options: ConfigCheckOptions): ConfigCheck {
     const inUse = options.inUse();
     shipped ??= loadConfig(SHIPPED_CONFIG);
     const known = inUse?.config ?? shipped;
-    if (isBusy) return unchecked('another configuration is being checked');
     if (!isDeepStrictEqual(config.check.command, known.check.command)) return unchecked('it changes check.command');
     if (!options.trustsCallers && hasNewTemplates(config, [known, shipped]))
       return unchecked('it has new templates; check them with rendergate config --check');
+    if (isBusy) return { kind: 'busy', message: 'another configuration is being checked' };
     const own = inUse === undefined ? openChecker({ ...options, config: known }) : undefined;
     const checker = restricted(inUse?.checker ?? (own as Checker), options.trustsCallers);
     const limit = orTimeout(call.signal, call.receivedAt + budgetOf(call.timeout, known.admission) - performance.now());
@@ -46,7 +47,10 @@ export function configCheck(options: ConfigCheckOptions): ConfigCheck {
       void (own as HaproxyChecker | undefined)?.close();
     });
     // Ending a template that never returns takes longer than the review may.
-    return (await unlessAborted(checking, limit)) ? checking : unchecked('it took too long');
+    const verdict = (await unlessAborted(checking, limit)) ? await checking : undefined;
+    if (verdict === undefined || (verdict.kind === 'unchecked' && limit.aborted))
+      return { kind: 'busy', message: 'the configuration could not be checked in time' };
+    return verdict.kind === 'unchecked' && verdict.message.includes(BUSY) ? { kind: 'busy', message: BUSY } : verdict;
   };
 }
 

@@ -7,6 +7,7 @@ import { addDemoCommand } from './commands/demo.js';
 import { addDiffCommand } from './commands/diff.js';
 import { addExplainCommand } from './commands/explain.js';
 import { addFollowCommand } from './commands/follow.js';
+import { addHookCommand } from './commands/hook.js';
 import { addManifestsCommand } from './commands/manifests.js';
 import { addHostOwnershipCommand } from './commands/host-ownership.js';
 import { addMigrateCommand } from './commands/migrate.js';
@@ -34,7 +35,7 @@ const GROUPS = new Map([
     ],
   ],
   ['For template authors:', [addRenderCommand, addValidateCommand, addPlaygroundCommand, addConfigCommand]],
-  ['In the Pods of an install:', [addServeCommand, addCheckerCommand, addFollowCommand]],
+  ['In the Pods of an install:', [addServeCommand, addCheckerCommand, addFollowCommand, addHookCommand]],
   ['Other commands:', [addDemoCommand, addVersionCommand, addCompletionCommand]],
 ]);
 

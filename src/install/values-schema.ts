@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { EXTENDABLE } from '../config/schema/schema.js';
+import { hookValues } from './hook-values.js';
 import { haproxyPodValues, objects, serverPodValues } from './pod-values.js';
 import { serviceValues } from './service-values.js';
 
@@ -261,18 +262,7 @@ export const valuesSchema = z.strictObject({
     .array(z.looseObject({ kind: z.enum(['User', 'Group', 'ServiceAccount']), name: z.string() }))
     .default([])
     .describe('RBAC subjects that get the [read-only roles for operators](../guides/status.md#permissions).'),
-  upgradeCheck: z
-    .boolean()
-    .default(true)
-    .describe(
-      'Makes `helm upgrade`, and `helm install` with settings, [check the new values with the new image](../guides/upgrade.md#the-upgrade-check) first. `rendergate manifests` ignores it.',
-    ),
-  preSyncCheck: z
-    .boolean()
-    .default(false)
-    .describe(
-      'Gives Argo CD the upgrade check as a [PreSync hook](../guides/install-gitops.md#argo-cd). Helm and `rendergate manifests` ignore it.',
-    ),
+  ...hookValues,
   server: z.strictObject({
     replicas,
     resources: mainResources.meta({

@@ -6,6 +6,7 @@ import { packArchive } from '../../src/config/code/archive.js';
 import { reviewConfig, reviewMounted } from '../../src/admission/config-review.js';
 import type { AdmissionRequest } from '../../src/admission/decode-review.js';
 import type { Judgement } from '../../src/admission/decision.js';
+import { ReviewRouter } from '../../src/admission/review-router.js';
 import { configCheck } from '../../src/app/config-check.js';
 import { parseCheckedObject } from '../../src/app/load.js';
 import { mountedConfig } from '../../src/app/mounted-config.js';
@@ -65,6 +66,48 @@ describe('the review of a RenderConfig runs the checker', () => {
     const skipped = document(BAD, { 'rendergate.dev/skip-check': 'true' });
     expect(await review('RenderConfig', skipped)).toMatchObject(allowedWith());
     expect(await review('RenderConfig', document(BAD), document(BAD))).toMatchObject(allowedWith());
+  });
+});
+
+describe('a busy server, whose webhook fails open,', () => {
+  function openServer() {
+    const router = new ReviewRouter({
+      parse: parseCheckedObject,
+      followed: { namespace: 'gate', name: 'main' },
+      check: configCheck({ inUse: () => undefined, trustsCallers: false, log: pino({ level: 'silent' }) }),
+      failsOpen: () => true,
+      judgeInUse: () => undefined,
+      whyNone: () => '',
+      onReview: () => undefined,
+    });
+    return async (object: object, waitedMs = 0): Promise<object> => {
+      const kind = { group: 'rendergate.dev', version: 'v1alpha1', kind: 'RenderConfig' };
+      const request = { uid: 'u', kind, namespace: 'gate', name: 'main', operation: 'UPDATE', object };
+      const body = JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request });
+      const receivedAt = performance.now() - waitedMs;
+      const reply = await router.handle({ body, timeout: '30s', receivedAt, signal: new AbortController().signal });
+      return JSON.parse(reply.body).response;
+    };
+  }
+  const retry = (cause: string) => ({
+    allowed: false,
+    status: { code: 503, message: expect.stringContaining(cause), details: { retryAfterSeconds: 1 } },
+  });
+
+  it('asks for a retry while it checks another configuration, and then gives its verdict', async () => {
+    const post = openServer();
+
+    const answers = await Promise.all([post(document({})), post(document(BAD))]);
+
+    expect(answers).toMatchObject([{ allowed: true }, retry('another configuration is being checked')]);
+    expect(await post(document(BAD))).toMatchObject({ status: { message: expect.stringContaining(NAMED) } });
+  });
+
+  it('asks for a retry if the time of the review is used up, unless the check is skipped', async () => {
+    const post = openServer();
+
+    expect(await post(document(BAD), 30_000)).toMatchObject(retry('could not be checked in time'));
+    expect(await post(document(BAD, { 'rendergate.dev/skip-check': 'true' }), 30_000)).toMatchObject({ allowed: true });
   });
 });
 

@@ -25,18 +25,6 @@ const VALUES = [
 /** Without `--force-conflicts`, so that a field that the server writes too makes the command fail. */
 const SERVER_SIDE = ['--server-side', '-f', '-'];
 
-const HELM_RELEASE_CRD = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: { name: 'helmreleases.helm.toolkit.fluxcd.io' },
-  spec: {
-    group: 'helm.toolkit.fluxcd.io',
-    scope: 'Namespaced',
-    names: { kind: 'HelmRelease', plural: 'helmreleases' },
-    versions: [{ name: 'v2', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
-  },
-};
-
 function render(cluster: TestCluster, ...flags: string[]): Promise<string> {
   return cluster.helm([...TEMPLATE, CHART, '--include-crds', ...VALUES, ...flags]);
 }
@@ -145,19 +133,11 @@ scenario('helm template | kubectl apply --server-side', (step) => {
     expect(await check(setting, image, '--set=upgradeCheck=false')).toEqual([]);
   });
 
-  step("asks for the log of a hook, unless the cluster has Flux's helm-controller", async (cluster) => {
-    const dryRun = [...TEMPLATE, hooksChart(cluster), '--dry-run=server'];
-    expect(await cluster.helm(dryRun)).toContain('hook-output-log-policy');
-
-    await cluster.apply(HELM_RELEASE_CRD);
-
-    await cluster.eventually(async () => expect(await cluster.helm(dryRun)).not.toContain('hook-output-log-policy'));
-  });
-
   step('has an upgrade check only for an installed ConfigMap that does not skip checks', async (cluster) => {
     const check = (...flags: string[]): Promise<string[]> => hooks(cluster, 'pre-upgrade', ...flags);
     expect(await check()).toEqual([
       'ConfigMap/rendergate-upgrade-check',
+      'NetworkPolicy/rendergate-upgrade-check',
       'Pod/rendergate-upgrade-check',
       'Pod/rendergate-upgrade-objects',
     ]);

@@ -105,7 +105,7 @@ scenario('helm install with only the image set', (step) => {
       'upgrade',
       ...RENDERGATE,
       '--set=extraContext.publishedAddresses[0].hostname=lb.example.com',
-      // Refusing a setting takes two renders, and a review that runs out of time admits it.
+      // Refusing a setting takes two renders, and a review that runs out of time gives no verdict.
       '--set=admission.timeoutSeconds=30,config.admission.budget=25s',
       '--wait',
       TIMEOUT,
@@ -136,14 +136,15 @@ scenario('helm install with only the image set', (step) => {
     const upgrade = cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, BAD_SETTING, TIMEOUT]);
 
     await expect(upgrade).rejects.toThrow('pre-upgrade hooks failed');
-    await expect(upgrade).rejects.toThrow(/extraContext\.defaults\[\\?"timeout server/);
+    await expect(upgrade).rejects.toThrow("extraContext.defaults['timeout server']");
     const installed = await cluster.kubectl(['get', 'configmaps,deployments', '-n', 'rendergate', '-o', 'yaml']);
     expect(installed).not.toMatch(/parsecs|rendergate:next/);
   });
 
   step('falls back on the accepted configuration if that check is turned off', async (cluster) => {
-    await cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, BAD_SETTING, NO_CHECK, '--wait', TIMEOUT]);
+    const upgrade = cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, BAD_SETTING, NO_CHECK, '--wait', TIMEOUT]);
 
+    await expect(upgrade).rejects.toThrow(/configuration refused.*timeout server[^]*post-upgrade hooks failed/);
     await cluster.eventually(async () => {
       const events = await cluster.kubectl([
         'get',
@@ -164,7 +165,9 @@ scenario('helm install with only the image set', (step) => {
   step('fails helm test until the setting is corrected', async (cluster) => {
     const test = ['test', 'rendergate', '-n', 'rendergate', TIMEOUT];
     await expect(cluster.helm(test)).rejects.toThrow();
-    expect(readFileSync(join(cluster.logs, 'rendergate_rendergate-config-test_check.log'), 'utf8')).toContain(SETTING);
+    expect(readFileSync(join(cluster.logs, 'rendergate_rendergate-config-test_check.log'), 'utf8')).toContain(
+      SETTING.replaceAll('"', "'"),
+    );
 
     await cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, SHARED_GATEWAY, '--wait', TIMEOUT]);
     expect(await cluster.helm(test)).toContain('Succeeded');

@@ -193,7 +193,16 @@ describe('the printed installation, on a real kube-apiserver', () => {
         encoding: 'utf8',
       });
     const apply = (namespace: string): string =>
-      helm('upgrade', '--install', 'gate', CHART, '-n', namespace, '--create-namespace', '--set=upgradeCheck=false');
+      helm(
+        'upgrade',
+        '--install',
+        'gate',
+        CHART,
+        '-n',
+        namespace,
+        '--create-namespace',
+        '--set=upgradeCheck=false,waitForProxies=false',
+      );
     expect(apply('one')).toMatch(/WARNING: no image is set[^]*or without a class are served/);
     expect(apply('two')).toContain('Only Ingresses with "ingressClassName: rendergate-two"');
     apply('one');

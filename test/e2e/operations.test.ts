@@ -103,7 +103,7 @@ function upgradeForProduction(cluster: TestCluster, ...values: string[]): Promis
   return upgrade(
     cluster,
     settings,
-    'upgradeCheck=false',
+    'upgradeCheck=false,waitForProxies=false',
     'tcp.22=shop/web:80',
     'extraContext.bind.http={*:9080}',
     ...values,
@@ -237,7 +237,7 @@ scenario('operating an install', (step) => {
     const warning = 'extraContext.gateway.staticAddress is unknown; did you mean "staticAddresses"?';
 
     const notes = await upgrade(cluster, ...values, mistakes);
-    // Helm prints the log of the hook on stderr. Helm 4 escapes its quotes.
+    // Helm prints the log of the hook on stderr.
     expect(readFileSync(join(cluster.logs, 'commands.log'), 'utf8')).toContain(
       'warning: extraContext.gateway.staticAddress is unknown',
     );

@@ -47,7 +47,7 @@ async function refusal(cluster: TestCluster, values: object, ...flags: string[])
     (error: Error) => error.message,
   );
   expect(output).toContain('pre-upgrade hooks failed');
-  return output;
+  return output.replace(/^\S+ failed: /, '');
 }
 
 /** The release's objects, without what controllers write. */
@@ -59,22 +59,20 @@ async function releaseObjects(cluster: TestCluster, manifest: string): Promise<u
   });
 }
 
-/** Runs the hook as Argo CD does: wave by wave. Returns the phase and the log of the Pod that checks the objects. */
+/** Runs the hook as Argo CD does: wave by wave. Returns the outcome and the log of the Job that checks the objects. */
 async function preSync(cluster: TestCluster, hooks: readonly object[]): Promise<{ phase: string; log: string }> {
   const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: hooks });
   await cluster.kubectl(['delete', '--ignore-not-found', '-f', '-'], list);
   await cluster.kubectl(['create', '-f', '-'], list);
+  const job = ['job/rendergate-upgrade-objects', ...OWN];
   const phase = await cluster.eventually(async () => {
-    const found = await cluster.kubectl([
-      'get',
-      'pod/rendergate-upgrade-objects',
-      ...OWN,
-      '-o=jsonpath={.status.phase}',
-    ]);
-    expect(found).toMatch(/Succeeded|Failed/);
+    const found = await cluster.kubectl(['get', ...job, '-o=jsonpath={.status.conditions[-1:].type}']);
+    expect(found).toMatch(/^(Complete|Failed)$/);
     return found;
   });
-  return { phase, log: await cluster.kubectl(['logs', 'rendergate-upgrade-objects', '-c', 'check', ...OWN]) };
+  const log = await cluster.kubectl(['logs', ...job, '-c', 'check']);
+  await cluster.kubectl(['delete', '-f', '-'], list);
+  return { phase, log };
 }
 
 async function renderedForArgo(cluster: TestCluster, values: object): Promise<{ hooks: object[]; bindings: object[] }> {
@@ -105,15 +103,15 @@ scenario('an upgrade that would take routes', (step) => {
     const { hooks } = await renderedForArgo(cluster, {});
 
     expect(await preSync(cluster, hooks)).toEqual({
-      phase: 'Succeeded',
-      log: expect.stringContaining('the routes were not checked'),
+      phase: 'Complete',
+      log: expect.stringContaining('No install has stored a configuration'),
     });
   });
 
   step('fails a first install with a refused setting, and shows the cause', async (cluster) => {
-    const install = upgrade(cluster, { extraContext: { hostOwnershp: { mode: 'first' } } });
+    const install = upgrade(cluster, { extraContext: { defaults: { 'timeout server': '5 parsecs' } } });
 
-    await expect(install).rejects.toThrow(/hostOwnershp: is unknown; did you mean[^]*failed pre-install/);
+    await expect(install).rejects.toThrow(/extraContext\.defaults\['timeout server'\][^]*failed pre-install/);
     expect(await cluster.kubectl(['get', 'deployments', ...OWN, '-o', 'name'])).toBe('');
   });
 
@@ -165,14 +163,19 @@ scenario('an upgrade that would take routes', (step) => {
       const output = await refusal(cluster, values, ...(index === 0 ? ['--rollback-on-failure'] : []));
 
       expect(output).toContain(loss);
-      expect(output).toMatch(/set the chart value acceptLoss to sha256-/);
+      expect(output).toMatch(/^level=INFO msg="Hold: yes[^\\\n]*set the chart value acceptLoss to sha256-[^\\\n]*$/m);
       expect(await releaseObjects(cluster, manifest)).toEqual(installed);
       expect(await answers(cluster)).toEqual(SERVED);
     });
   }
 
-  step('fails the PreSync hook of Argo CD', async (cluster) => {
-    const { hooks, bindings } = await renderedForArgo(cluster, MISTYPED);
+  step('fails the PreSync hook of Argo CD, also while that cannot read the install', async (cluster) => {
+    const { hooks } = await renderedForArgo(cluster, MISTYPED);
+    expect(await preSync(cluster, hooks)).toEqual({
+      phase: 'Failed',
+      log: expect.stringMatching(/cannot read the configuration in use.*\n.*upgradeCheck=false/),
+    });
+    const { bindings } = await renderedForArgo(cluster, { upgradeCheck: false });
     await cluster.apply({ apiVersion: 'v1', kind: 'List', items: bindings }, '--force-conflicts');
 
     expect(await preSync(cluster, hooks)).toEqual({

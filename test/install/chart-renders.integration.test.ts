@@ -26,7 +26,9 @@ interface ChartObject {
   readonly kind: string;
   readonly metadata: { readonly name: string };
   readonly data: Readonly<Record<string, string>>;
-  readonly spec: { readonly containers: readonly { readonly args: readonly string[] }[] };
+  readonly spec: {
+    readonly template: { readonly spec: { readonly containers: readonly { readonly args: readonly string[] }[] } };
+  };
 }
 
 const program = process.env['HELM'] ?? findAssets()?.helm;
@@ -59,16 +61,37 @@ const VALUES = choicesOf(jsonSchemaOf(valuesSchema) as SettingSchema, []).filter
 const WITH_SETTINGS = await generated([...SETTINGS, ...VALUES], 12, 12);
 const WITHOUT_SETTINGS = await generated(VALUES, 20, 5);
 
+/** The names of settings with up to six letters inserted, removed or replaced, so that some are too far for a hint. */
+const edit = fc.tuple(fc.nat(20), fc.nat(1), fc.constantFrom('', 'x', 'S'));
+const misspelled = fc
+  .tuple(fc.constantFrom(...Object.keys(shippedSettings().properties)), fc.array(edit, { minLength: 1, maxLength: 6 }))
+  .map(([name, edits]) =>
+    edits.reduce((text, [at, removed, added]) => [...text].toSpliced(at % text.length, removed, added).join(''), name),
+  )
+  .filter((key) => key !== '' && !(key in shippedSettings().properties));
+const MISSPELLED = (await fc.sample(misspelled, 25)).map((key) => ({ extraContext: { [key]: true } }));
+const snippet = (template: string) => ({ snippets: { 'extra-frontend': { template } } });
+const OWN_KEYS = [
+  { extraContext: { tracking: 'on' }, config: snippet('# <%= extraContext.tracking %>') },
+  { extraContext: { tracking: 'on' }, config: snippet('# none') },
+  {
+    extraContext: { tracking: 'on' },
+    config: { extraContextSchema: { properties: { tracking: { type: 'string' } } } },
+  },
+  { extraContext: { tracking: null } },
+  { extraContext: { mySite: 'east' } },
+];
+
 /** `helm template` has the hook only in its form for Argo CD. The Pod and the ConfigMap are the same. */
 function template(values: unknown, ...flags: string[]) {
   const folder = makeScratch().path;
   const file = join(folder, 'values.json');
   writeFileSync(file, JSON.stringify(values));
   const args = ['template', CHART, '-n', 'rendergate', '--kube-version=1.30.0', '-f', file, '--set=preSyncCheck=true'];
-  const { status, stdout } = spawnSync(program ?? 'helm', [...args, ...flags], { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(program ?? 'helm', [...args, ...flags], { encoding: 'utf8' });
   const objects = loadAll(stdout) as (ChartObject | null)[];
   const find = (kind: string, name: string) => objects.find((one) => one?.kind === kind && one.metadata.name === name);
-  return { folder, file, isAccepted: status === 0, find };
+  return { folder, file, isAccepted: status === 0, stderr, find };
 }
 
 /** Runs the command of the hook, and leaves the stored configuration in `folder`. */
@@ -76,7 +99,7 @@ function runHook({ folder, find }: ReturnType<typeof template>): Promise<CliResu
   const stored = find('ConfigMap', 'rendergate-config').data['rendergate.yaml'];
   expect(find('ConfigMap', HOOK).data['rendergate.yaml']).toBe(stored);
   writeFileSync(join(folder, 'rendergate.yaml'), stored);
-  const { args } = find('Pod', HOOK).spec.containers[0];
+  const { args } = find('Job', HOOK).spec.template.spec.containers[0];
   return rendergate(args.map((arg) => (arg === '/etc/rendergate' ? folder : arg)));
 }
 
@@ -129,14 +152,29 @@ function runHook({ folder, find }: ReturnType<typeof template>): Promise<CliResu
     expect(code).toBe(0);
   });
 
-  it.each([
-    [{ hostOwnershp: { mode: 'first' } }, 'did you mean "hostOwnership"?'],
-    [{ http3: { enabled: true }, proxyProtocol: { enabled: true } }, 'cannot be used with the PROXY protocol'],
-  ])('leaves it to the hook to refuse %j', async (extraContext, message) => {
-    expect(await runHook(template({ extraContext }))).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining(message),
-    });
+  it.each([[{ http3: { enabled: true }, proxyProtocol: { enabled: true } }, 'cannot be used with the PROXY protocol']])(
+    'leaves it to the hook to refuse %j',
+    async (extraContext, message) => {
+      expect(await runHook(template({ extraContext }))).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining(message),
+      });
+    },
+  );
+
+  it.each([...MISSPELLED, ...OWN_KEYS])('judges a key without a hook, as the servers do: %j', async (values) => {
+    const chart = template(values);
+    const { code, stderr } = await rendergate(['config', '--quiet', '--values', chart.file]);
+    const hintOf = (text: string) => /did you mean "\w+"\?/.exec(text)?.[0];
+
+    expect(chart.isAccepted).toBe(code === 0);
+    expect(hintOf(chart.stderr)).toBe(code === 0 ? undefined : hintOf(stderr));
+  });
+
+  it('names the setting that was meant', () => {
+    expect(template({ extraContext: { proxyProtokoll: { enabled: true } } }).stderr).toContain(
+      'extraContext.proxyProtokoll is unknown; did you mean "proxyProtocol"?',
+    );
   });
 
   it('has a hook that does not print the configuration, which can hold credentials', async () => {

@@ -26,7 +26,7 @@ const helm = process.env['HELM'] ?? findAssets()?.helm;
     workloads = Object.fromEntries(
       objects.filter(({ kind }) => kind === 'Deployment').map(({ metadata, spec }) => [metadata.name, spec]),
     );
-    hooks = objects.filter(({ kind }) => kind === 'Pod');
+    hooks = objects.filter(({ kind }) => kind === 'Job').map(({ spec }) => spec.template);
     expect(hooks).not.toEqual([]);
   });
 
@@ -52,13 +52,13 @@ const helm = process.env['HELM'] ?? findAssets()?.helm;
     }
   });
 
-  it("lets servers and proxies reach OpenShift's DNS", () => {
+  it("lets servers, proxies and hooks reach OpenShift's DNS", () => {
     const rule = {
       to: [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'openshift-dns' } } }],
       ports: ['UDP', 'TCP'].map((protocol) => ({ port: 5353, protocol })),
     };
     const egress = objects.filter(({ kind }) => kind === 'NetworkPolicy').map(({ spec }) => spec.egress);
-    expect(egress).toEqual([expect.arrayContaining([rule]), expect.arrayContaining([rule])]);
+    expect(egress).toEqual(Array(3).fill(expect.arrayContaining([rule])));
   });
 
   it.each([

@@ -1,11 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { stringify } from 'yaml';
 import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
 import { type CliResult, manifests, rendergate } from '../cli/run-cli.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from '../controller/gateway-objects.js';
-import { service } from '../support/objects.js';
+import { issue } from '../controller/tls-objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { makeScratch } from '../support/scratch.js';
 import { FakeInstall } from './live/fake-install.js';
 
@@ -38,8 +39,8 @@ beforeEach(async () => {
 const check = (...flags: string[]): Promise<CliResult> =>
   rendergate(['upgrade-check', '--kubeconfig', install.kubeconfig, '--config', CONFIG, ...flags]);
 /** With the flags of the chart's hook. */
-const hook = (): Promise<CliResult> =>
-  check('--install-namespace', 'edge', '--chart-objects', CHART_OBJECTS, '--best-effort');
+const hook = (...flags: string[]): Promise<CliResult> =>
+  check('--install-namespace', 'edge', '--chart-objects', CHART_OBJECTS, ...flags);
 
 it('passes although a route is quarantined, and the running release is unknown', async () => {
   const annotations = { 'rendergate.dev/timeout-connect': '5 seconds' };
@@ -91,9 +92,67 @@ it('passes if nothing is stored', async () => {
 
 it('is incomplete without the permission to read the stored configuration', async () => {
   install.forbids = (path) => path.includes('/secrets/');
+  install.answers.set('/apis/apps/v1/namespaces/edge/deployments/rendergate', {});
 
   expect(await check()).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot read the configuration') });
-  expect(await hook()).toMatchObject({ code: 0, stderr: expect.stringContaining('in use were not checked') });
+  expect(await hook()).toMatchObject({ code: 2, stderr: expect.stringContaining('in use were not checked') });
+  expect(await hook('--best-effort')).toMatchObject({ code: 0 });
+});
+
+it('passes without that permission only if it sees that nothing is installed', async () => {
+  install.forbids = (path) => !path.endsWith('/deployments/rendergate');
+  expect(await hook()).toMatchObject({ code: 0, stdout: expect.stringContaining('No install has stored') });
+
+  install.forbids = () => true;
+  expect(await hook()).toMatchObject({ code: 2 });
+});
+
+describe('the hook, for a new configuration', () => {
+  const withSpec = (spec: object): Promise<CliResult> => {
+    const file = join(scratch.path, 'new.yaml');
+    writeFileSync(file, stringify(documentOf(spec)));
+    return hook('--config', file);
+  };
+  const CHANGED = { extraContext: { routeMetrics: true } };
+
+  beforeEach(async () => {
+    const spec = {
+      rules: [rule('shop.test', ['Prefix', '/', 'web'])],
+      tls: [{ hosts: ['shop.test'], secretName: 'tls' }],
+    };
+    const secret = tlsSecret('shop/tls', await issue('shop', ['shop.test']));
+    install.accept(mounted({}));
+    await install.publish([[ingressClass, ingress('shop', 'web', spec), secret, ...service('shop', 'web', 80)]]);
+  });
+
+  it('fails if any one of its reads fails', async () => {
+    const paths = new Set<string>();
+    install.fails = (path) => !paths.add(path);
+    expect(await withSpec(CHANGED)).toMatchObject({ code: 0, stdout: expect.stringContaining('Verdict: allowed') });
+    const read = [...paths].filter((path) => /\/(secrets|ingresses|ingressclasses|services)\b/.test(path));
+    expect(read).toContain('/api/v1/namespaces/shop/secrets/tls');
+
+    for (const failing of read) {
+      install.fails = (path) => path === failing;
+      const { code, stderr } = await withSpec(CHANGED);
+      expect([failing, code, stderr]).toEqual([failing, 2, expect.stringContaining('etcd is down')]);
+    }
+  });
+
+  it('fails if it may not list what the servers watch now', async () => {
+    install.forbids = (path) => path.endsWith('/ingresses');
+
+    expect(await withSpec(CHANGED)).toMatchObject({ code: 2, stderr: expect.stringContaining('no permission') });
+  });
+
+  it('passes, and says so, if it may not list a kind that only the new one watches', async () => {
+    install.forbids = (path) => path.endsWith('/pods');
+
+    const result = await withSpec({ watchedResources: { pods: { apiVersion: 'v1', kind: 'Pod', resource: 'pods' } } });
+
+    expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining('the check is incomplete') });
+    expect(result.stdout).toContain('no permission to list all pods');
+  });
 });
 
 it.each([

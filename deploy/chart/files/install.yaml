@@ -36,6 +36,8 @@ fallbacks:
     enabled: true
   operators: []
   upgradeCheck: true
+  waitForProxies: true
+  hookTimeoutSeconds: 240
   preSyncCheck: false
   server:
     resources: {}
@@ -168,6 +170,8 @@ valueLevels:
       - renderConfig
       - routeReports
       - upgradeCheck
+      - waitForProxies
+      - hookTimeoutSeconds
       - preSyncCheck
       - certManager
       - networkPolicy

@@ -1738,6 +1738,59 @@ spec:
     defaults:
       timeout server: 60s
       timeout client: 60s
+settings:
+  - controller
+  - publishService
+  - publishNodeAddresses
+  - publishedAddresses
+  - ipFamiliesFrom
+  - nbthread
+  - bind
+  - tcpServices
+  - proxyProtocol
+  - trustedProxies
+  - realIpProxies
+  - requestHeaders
+  - responseHeaders
+  - hsts
+  - tlsProfile
+  - http3
+  - compression
+  - errorPages
+  - errorPageService
+  - status
+  - sharedLimits
+  - jsonAccessLog
+  - accessLog
+  - routeMetrics
+  - latencySamplePercent
+  - routeStatuses
+  - ingressNginxMetrics
+  - tracing
+  - requestId
+  - nameservers
+  - unsupportedAccessRules
+  - defaultAnnotations
+  - destinations
+  - hostOwnership
+  - requiredProtection
+  - allowSslPassthrough
+  - defaultCertificate
+  - opensslSecurityLevel
+  - deferClientCertificateErrors
+  - sharedClientCas
+  - configBackend
+  - externalAuth
+  - jwtProviders
+  - zoneAwareRouting
+  - sharedGateway
+  - gateway
+  - keepRateLimits
+  - backendProfiles
+  - canaryBackends
+  - lua
+  - global
+  - defaults
 notValues:
   - controller
   - publishService

@@ -85,9 +85,9 @@ every installer may list them. A list is returned even if it is empty, or if the
 {{- with .Values.image }}{{ if or (ne .repository "rendergate") .tag .digest }}true{{ end }}{{ end }}
 {{- end }}
 
-{{/* "true" if the upgrade check is a hook of Argo CD, or empty. */}}
+{{/* "true" if the upgrade check is a hook of Argo CD unless it is turned off, or empty. */}}
 {{- define "rendergate.hasPreSyncCheck" -}}
-{{- if and .Values.upgradeCheck .Values.preSyncCheck (not (include "rendergate.hasCluster" .)) }}true{{ end }}
+{{- if and .Values.preSyncCheck (not (include "rendergate.hasCluster" .)) }}true{{ end }}
 {{- end }}
 
 {{/* "true" or empty. */}}

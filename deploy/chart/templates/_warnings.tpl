@@ -1,4 +1,4 @@
-{{/* Mistakes in the values that do not go into the RenderConfig. The hook in upgrade-check.yaml checks those that do. */}}
+{{/* Mistakes in the values that do not go into the RenderConfig, and misspelled settings. The hook in upgrade-check.yaml checks the rest. */}}
 
 {{/* Takes the root. Fails for a name that values.schema.json lets through to get a hint, and prints a line for each warning. */}}
 {{- define "rendergate.valueWarnings" -}}
@@ -12,6 +12,7 @@
 {{- include "rendergate.misplacedValueWarnings" . }}
 {{- include "rendergate.valueSwitchWarnings" . }}
 {{- if not (or .Values.renderConfig .Values.ownConfig) }}
+  {{- include "rendergate.refuseMisspelledSettings" . }}
   {{- include "rendergate.redirectLoopWarning" . }}
   {{- include "rendergate.proxyAnnotationWarnings" . }}
 {{- end }}

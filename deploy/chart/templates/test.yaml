@@ -4,5 +4,6 @@
 kubectl would apply it as an ordinary object and could not update it.
 */}}
 {{- if and (not .Values.renderConfig) (include "rendergate.hasCluster" .) }}
-{{ include "rendergate.checkPod" (dict "root" . "name" "rendergate-config-test" "hook" "test" "configMap" "rendergate-config") }}
+{{- $check := dict "root" . "name" "rendergate-config-test" "hook" "test" "account" "rendergate" "configMap" "rendergate-config" }}
+{{ include "rendergate.configCheckSpec" $check | set $check "spec" | include "rendergate.hook" }}
 {{- end }}

@@ -94,8 +94,8 @@ unjudged:
     meaning: The verdict depends on another change that is already stored, and that the server has not finished checking.
     fix: Retry. If it persists, read the entry `reconcile` in the server's `/readyz?verbose`, and look for slow checks or slow updates of the proxies.
   busy:
-    meaning: Too many RenderConfigs were submitted at once.
-    fix: Submit them more slowly.
+    meaning: The server could not check a RenderConfig, or the install's ConfigMap, in time. It may have been checking another one.
+    fix: Retry. If it persists, give the servers more CPU, or [skip the check](../guides/configure.md#checking-a-change).
   internal:
     meaning: A bug in rendergate.
     fix: Report it with the log.

@@ -15,6 +15,8 @@ export interface KubeOptions {
   /** The user and the groups to impersonate. */
   readonly as?: string;
   readonly asGroup?: readonly string[];
+  /** Gets the error of each read that fails. */
+  readonly onReadError?: (error: unknown) => void;
 }
 
 export function readsCluster({ kube, kubeconfig, context, as }: KubeOptions): boolean {
@@ -33,6 +35,7 @@ export async function apiClient(options: KubeOptions): Promise<ApiClient> {
       kubeconfig,
       context,
       answerMs,
+      onError: options.onReadError,
       impersonate: user === undefined ? undefined : { user, groups },
     });
   } catch (error) {

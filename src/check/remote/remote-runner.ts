@@ -185,7 +185,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const LOOK = 'check the log and restart count of the checker container';
-const BUSY = 'the checker has too many checks waiting; try again';
+export const BUSY = 'the checker has too many checks waiting; try again';
 const NO_PROGRAM = `the checker cannot run: its program is missing in the checker's container; bring it with the value server.checkerProgram, or correct check.command (${LOOK})`;
 const NOT_RUN = `the checker cannot run in its container: ${LOOK}`;
 

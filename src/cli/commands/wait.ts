@@ -16,6 +16,8 @@ export function addWaitCommand(root: Command): void {
     )
     .option('--kube', 'accepted for consistency; wait always reads a cluster')
     .option('--timeout <duration>', 'how long to wait, such as 90s or 5m', longSeconds, 300)
+    .option('--in-cluster', 'ask the Pods at their own addresses, instead of through the API server')
+    .option('--unless-down', 'exit with 0 at once if no server is Ready')
     .addHelpText('after', EXAMPLES)
     .action(async (options: WaitOptions) => (await import('../../tools/status/wait.js')).wait(options));
 }

@@ -32,6 +32,8 @@ export interface ApiClientOptions extends KubeconfigOptions {
   readonly answerMs?: number | undefined;
   /** Replaces the impersonation of the kubeconfig. */
   readonly impersonate?: { readonly user: string; readonly groups?: readonly string[] | undefined } | undefined;
+  /** Gets each error of `json`, also one that its caller tolerates. */
+  readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 const JSON_TYPE = 'application/json';
@@ -50,10 +52,12 @@ export class ApiClient {
   /** About how long each watch request should last. */
   readonly watchMs: number;
   readonly #answerMs: number;
+  readonly #onError: ApiClientOptions['onError'];
   readonly #pools = new Map<string, ConnectionPool>();
 
   /** Throws if the kubeconfig is missing or unreadable, or lacks the context. */
-  constructor({ answerMs = ANSWER_MS, impersonate, ...source }: ApiClientOptions = {}) {
+  constructor({ answerMs = ANSWER_MS, impersonate, onError, ...source }: ApiClientOptions = {}) {
+    this.#onError = onError;
     this.#answerMs = answerMs;
     this.watchMs = answerMs === 0 ? ANSWER_MS : answerMs;
     const { cluster, user, namespace = 'default' } = loadKubeconfig(source);
@@ -68,7 +72,12 @@ export class ApiClient {
 
   /** The parsed response. Throws ApiError for an error status, and undici's error if there is no response. */
   async json<T>(call: ApiCall): Promise<T> {
-    return (await this.answer<T>(call)).value;
+    try {
+      return (await this.answer<T>(call)).value;
+    } catch (error) {
+      this.#onError?.(error);
+      throw error;
+    }
   }
 
   /** Like `json`, with the status code. An apply returns 201 if it created the object. */

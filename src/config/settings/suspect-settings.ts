@@ -13,19 +13,29 @@ interface Setting {
 
 /**
  * Adds the settings that may have caused a refusal to its first line: those that differ from a working configuration and
- * that the message quotes, or else all that differ.
+ * that the message quotes, or else all that differ or were removed.
  */
 export function withSuspectSettings(message: string, refused: RenderConfig, working: RenderConfig | undefined): string {
   const changed = settingsOf(refused.extraContext, []).filter(
     ({ path, value }) => !isDeepStrictEqual(value, valueAt(working?.extraContext, path)),
   );
+  const removed = settingsOf(working?.extraContext ?? {}, []).filter(
+    ({ path }) => valueAt(refused.extraContext, path) === undefined,
+  );
   const quoted = changed.filter((setting) => isQuoted(setting, message));
-  const suspects = quoted.length > 0 || working === undefined ? quoted : changed;
+  const suspects =
+    quoted.length > 0 || working === undefined
+      ? listOf('see', quoted)
+      : [...listOf('changed:', changed), ...listOf('removed:', removed)];
   if (suspects.length === 0) return message;
-  const names = suspects.slice(0, MAX_NAMES).map(({ path }) => fieldName(['extraContext', ...path]));
-  const more = suspects.length > MAX_NAMES ? ` and ${suspects.length - MAX_NAMES} more` : '';
   const [first = '', ...rest] = message.split('\n');
-  return [`${first} (${quoted.length > 0 ? 'see' : 'changed:'} ${names.join(', ')}${more})`, ...rest].join('\n');
+  return [`${first} (${suspects.join('; ')})`, ...rest].join('\n');
+}
+
+function listOf(title: string, settings: readonly Setting[]): string[] {
+  const names = settings.slice(0, MAX_NAMES).map(({ path }) => fieldName(['extraContext', ...path]));
+  const more = settings.length > MAX_NAMES ? ` and ${settings.length - MAX_NAMES} more` : '';
+  return names.length === 0 ? [] : [`${title} ${names.join(', ')}${more}`];
 }
 
 function settingsOf(value: unknown, path: FieldPath): Setting[] {

@@ -77,6 +77,8 @@ export class Install {
   constructor(
     readonly client: ApiClient,
     readonly namespace: string,
+    /** Asks Pods at their own addresses, instead of through the API server. */
+    readonly isInCluster = false,
   ) {}
 
   async attempt<T>(what: string, read: () => Promise<T>): Promise<T | undefined> {

@@ -1,7 +1,12 @@
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
 import { ApiError } from '../../cluster/client/api-error.js';
 import { type Component, NAME, selectorOf } from '../../install/manifest.js';
 import { HEALTH_PORT } from '../../install/ports.js';
 import type { HealthDocument } from '../../server/contract.js';
+import { within } from '../../util/limited-signal.js';
+import { systemErrorCode } from '../../util/system-error.js';
 import type { Install } from '../live/install.js';
 import type { PodStatus, Problem } from './report.js';
 
@@ -12,7 +17,7 @@ interface ContainerStatus {
 }
 
 interface ApiPod {
-  readonly metadata: { readonly name: string; readonly deletionTimestamp?: string };
+  readonly metadata: { readonly name: string; readonly deletionTimestamp?: string; readonly generateName?: string };
   readonly spec?: {
     readonly nodeName?: string;
     readonly containers?: readonly {
@@ -23,6 +28,7 @@ interface ApiPod {
   };
   readonly status?: {
     readonly phase?: string;
+    readonly podIP?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
     readonly initContainerStatuses?: readonly ContainerStatus[];
     readonly containerStatuses?: readonly ContainerStatus[];
@@ -31,6 +37,9 @@ interface ApiPod {
 
 export interface Pod extends PodStatus {
   readonly node: string | undefined;
+  readonly address?: string | undefined;
+  /** The same for the Pods of one ReplicaSet. */
+  readonly template?: string | undefined;
   readonly healthPort: number;
   /** The port of HAProxy's metrics. */
   readonly statusPort?: number | undefined;
@@ -61,7 +70,7 @@ export function listPods(install: Install, component: Component): Promise<readon
   });
 }
 
-function podOf({ metadata: { name }, spec, status = {} }: ApiPod): Pod {
+function podOf({ metadata: { name, generateName }, spec, status = {} }: ApiPod): Pod {
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = status;
   const containers = [...initContainerStatuses, ...containerStatuses];
   const waiting = containers.find(({ state }) => state?.waiting?.reason !== undefined);
@@ -72,6 +81,8 @@ function podOf({ metadata: { name }, spec, status = {} }: ApiPod): Pod {
   return {
     name,
     node: spec?.nodeName,
+    address: status.podIP,
+    template: generateName,
     memory: new Map(
       spec?.containers?.map(({ name, resources }) => [
         name,
@@ -90,8 +101,19 @@ function podOf({ metadata: { name }, spec, status = {} }: ApiPod): Pod {
 
 /** Asks the Pod through the API server, so the user needs `get` on pods/proxy. */
 function request(install: Install, pod: Pod, path: string, port: number = pod.healthPort): Promise<string> {
+  const signal = AbortSignal.timeout(ANSWER_MS);
+  if (install.isInCluster) return within(signal, requestDirectly(pod, port, path, signal));
   const target = `/api/v1/namespaces/${install.namespace}/pods/${pod.name}:${port}/proxy${path}`;
-  return install.client.text({ path: target, signal: AbortSignal.timeout(ANSWER_MS) });
+  return install.client.text({ path: target, signal });
+}
+
+/** Many clouds let the API server reach only the ports of webhooks. */
+async function requestDirectly({ address }: Pod, port: number, path: string, signal: AbortSignal): Promise<string> {
+  if (address === undefined) throw new Error('it has no address');
+  const [response] = (await once(get({ host: address, port, path, signal, agent: false }), 'response')) as [
+    IncomingMessage,
+  ];
+  return readText(response);
 }
 
 export async function askPod<T>(
@@ -119,6 +141,7 @@ export async function portStateOf(install: Install, pod: Pod): Promise<PortState
     await request(install, pod, '/livez');
     return 'open';
   } catch (error) {
+    if (install.isInCluster && systemErrorCode(error) === 'ECONNREFUSED') return 'closed';
     if (error instanceof ApiError) return error.message.includes('connection refused') ? 'closed' : 'unknown';
     return error instanceof DOMException && error.name === 'TimeoutError' ? 'silent' : 'unknown';
   }

@@ -7,6 +7,7 @@ import type { KubeOptions } from '../../app/startup/kube-options.js';
 import { findInstall, Install, NO_INSTALL } from '../live/install.js';
 import { followerFindings } from './followers.js';
 import { attentionLines } from './format.js';
+import { listPods } from './pods.js';
 import { proxyFindings } from './proxies.js';
 import type { Problem, ServerStatus } from './report.js';
 import { pendingProblem, serverFindings } from './servers.js';
@@ -15,6 +16,8 @@ export interface WaitOptions extends KubeOptions {
   readonly installNamespace?: string;
   /** Seconds. */
   readonly timeout: number;
+  readonly inCluster?: boolean;
+  readonly unlessDown?: boolean;
 }
 
 interface Progress {
@@ -26,6 +29,8 @@ interface Progress {
   readonly success?: string;
 }
 
+const NOT_WAITED =
+  'No server is Ready, so the configuration is stored but not served. Run rendergate wait once they are back.';
 const POLL_MS = 500;
 /** The problems of servers that keep a configuration from being served. Others, and those of tenants, are left to `status`. */
 const BLOCKING = new Set(['no server', 'no leader', 'configuration pending', 'configuration refused']);
@@ -39,16 +44,23 @@ export async function wait(options: WaitOptions): Promise<void> {
   process.exitCode = problems.length > 0 ? 1 : gaps.length > 0 ? 2 : 0;
 }
 
-async function awaitServed(client: ApiClient, { installNamespace, timeout }: WaitOptions): Promise<Progress> {
+async function awaitServed(client: ApiClient, options: WaitOptions): Promise<Progress> {
+  const { installNamespace, timeout, inCluster, unlessDown } = options;
   const namespace = installNamespace ?? (await findInstall(client));
   if (namespace === undefined) throw new UsageError(NO_INSTALL);
+  if (unlessDown === true && (await isDown(new Install(client, namespace))))
+    return { problems: [], gaps: [], isFinal: true, success: NOT_WAITED };
   const deadline = performance.now() + timeout * 1000;
   for (;;) {
-    const install = new Install(client, namespace);
+    const install = new Install(client, namespace, inCluster);
     const progress = await progressOf(install);
     if (progress.isFinal || install.isForbidden || performance.now() > deadline) return progress;
     await delay(POLL_MS);
   }
+}
+
+async function isDown(install: Install): Promise<boolean> {
+  return (await listPods(install, 'server'))?.every(({ ready }) => !ready) ?? false;
 }
 
 /** The proxies are asked last, so that the publication which they are compared with has the configuration. */
@@ -59,7 +71,9 @@ async function progressOf(install: Install): Promise<Progress> {
   const blocking = servers.problems.filter(({ type }) => BLOCKING.has(type));
   if (behind.length + blocking.length + install.gaps.size > 0) {
     const isRefused = behind.length === 0 && active.some(({ newest }) => newest?.state === 'refused');
-    return { problems: behind.length > 0 ? behind : blocking, gaps: [...install.gaps], isFinal: isRefused };
+    // A server of the previous image may refuse what its successor accepts.
+    const isFinal = isRefused && !servers.isRolling;
+    return { problems: behind.length > 0 ? behind : blocking, gaps: [...install.gaps], isFinal };
   }
   if (!(await install.hasProxy())) {
     const { items, problems } = await followerFindings(install, servers.leader);

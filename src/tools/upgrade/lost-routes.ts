@@ -29,7 +29,11 @@ export async function checkLostRoutes(options: LostRoutesOptions, chartObjects: 
       return 0;
     }
     const report = await planReport(inputs, { failOn: [], checkerSocket: options.checkerSocket });
-    process.stdout.write(formatReport(report, 'text'));
+    const sections = formatReport(report, 'text').trimEnd().split('\n\n');
+    // The chart's hook shows the last section as the cause.
+    const title = report.hold?.state === 'held' ? 'Hold:' : 'Verdict:';
+    const rank = (section: string): number => Number(section.startsWith(title));
+    process.stdout.write(`${sections.toSorted((a, b) => rank(a) - rank(b)).join('\n\n')}\n`);
     return exitCodeOf(report);
   } finally {
     await client.close();

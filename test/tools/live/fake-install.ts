@@ -35,6 +35,8 @@ export class FakeInstall {
   /** The answer to each other path: an object, or the text of a Pod. */
   answers = new Map<string, unknown>();
   forbids = (_path: string) => false;
+  /** These paths get a 500. */
+  fails = (_path: string) => false;
   methods = new Set();
   kubeconfig = join(makeScratch().path, 'kubeconfig');
   digest = '';
@@ -86,6 +88,8 @@ export class FakeInstall {
     const component = /component%3D(\w+)/.exec(url)?.[1];
     const answer =
       this.answers.get(component === undefined ? path : `${path}?${component}`) ?? this.#stored(url, headers.accept);
+    if (this.fails(path))
+      return void response.writeHead(500).end('{"kind":"Status","code":500,"message":"etcd is down"}');
     const code = this.forbids(path) ? 403 : answer === undefined ? 404 : 200;
     const body = code === 200 ? answer : { kind: 'Status', code, message: code === 403 ? 'forbidden' : 'not found' };
     response.writeHead(code).end(typeof body === 'string' ? body : JSON.stringify(body));

@@ -54,6 +54,8 @@ export async function liveInputs(
     reader: new SnapshotReader(client),
   };
   const old = { ...accepted, cluster: await copyCluster(client, accepted.config, options, scope) };
+  // Only the new configuration can need a permission that comes with the upgrade.
+  if (fromChart !== undefined && gaps.size > 0) throw new UsageError([...gaps].join('; '));
   const given = fromChart ?? (await newConfiguration(install, old, options));
   const listed = fromChart === undefined ? given.config : withinNamespacesOf(old.config, given.config);
   const next = { ...given, cluster: await copyCluster(client, listed, options, scope) };

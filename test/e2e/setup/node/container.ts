@@ -20,6 +20,8 @@ export interface ContainerOptions {
   readonly network: PodNetwork;
   readonly volumes: readonly Volume[];
   readonly logFile: string;
+  /** The file that the container sees as /dev/termination-log. */
+  readonly messageFile: string;
 }
 
 export interface Container {
@@ -111,7 +113,7 @@ async function exitCodeOf(child: ReturnType<typeof spawn>): Promise<number> {
   return code ?? KILLED;
 }
 
-function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
+function fileSystem({ spec, image, volumes, messageFile }: ContainerOptions): string[] {
   // Parent directories that bubblewrap creates by itself are closed to other users.
   const bind = (source: string, target: string, option = '--ro-bind'): string[] => [
     '--dir',
@@ -132,6 +134,7 @@ function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
     ...bind('/run/host.conf', '/etc/host.conf'),
     ...bind(HOSTS_FILE, '/etc/hosts'),
     ...['--proc', '/proc', '--dev', '/dev', '--chmod', '1777', '/dev/shm', '--perms', '1777', '--dir', '/tmp'],
+    ...['--bind', messageFile, '/dev/termination-log'],
     ...image.files.flatMap(({ source, target }) => bind(source, target)),
     ...mounts,
     // After the volumes, because one at /tmp would hide a folder below it.

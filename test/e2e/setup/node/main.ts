@@ -13,7 +13,7 @@ import { PodWorker } from './pod.js';
 import { Services } from './services.js';
 
 const CONTROLLERS =
-  'daemonset,deployment,replicaset,endpointslice,garbagecollector,horizontalpodautoscaling,namespace,serviceaccount,clusterrole-aggregation,root-ca-cert-publisher';
+  'daemonset,deployment,job,replicaset,endpointslice,garbagecollector,horizontalpodautoscaling,namespace,serviceaccount,clusterrole-aggregation,root-ca-cert-publisher';
 
 const [directory] = process.argv.slice(2);
 const assets = findAssets();

@@ -1,6 +1,6 @@
-import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import { appendFileSync, chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { V1Container, V1ContainerStatus, V1Pod } from '@kubernetes/client-node';
 import { hasStatus } from '../../../../src/cluster/client/api-error.js';
 import { pullImage } from '../images.js';
 import { type Container, startContainer } from './container.js';
@@ -13,6 +13,8 @@ import { Volume, type VolumeSources } from './volumes.js';
 
 const SYNC_SECONDS = 0.25;
 const RESTART_SECONDS = 2;
+/** What a kubelet keeps of a termination message. */
+const MESSAGE_BYTES = 4096;
 
 /** Runs one Pod, from scheduling to deletion. */
 export class PodWorker {
@@ -26,6 +28,7 @@ export class PodWorker {
   readonly #volumes: readonly Volume[];
   #lastStatus = '';
   #phase = 'Running';
+  #ended: readonly V1ContainerStatus[] | undefined;
 
   constructor(
     pod: V1Pod,
@@ -94,6 +97,7 @@ export class PodWorker {
       phase: reason === undefined ? this.#phase : 'Pending',
       reason: reason ?? null,
       conditions,
+      containerStatuses: this.#ended,
     };
     if (JSON.stringify(status) === this.#lastStatus) return;
     this.#lastStatus = JSON.stringify(status);
@@ -113,6 +117,11 @@ export class PodWorker {
 
   async #runOnce(containers: readonly V1Container[]): Promise<void> {
     const codes = await Promise.all(containers.map(async (spec) => (await this.#startContainer(spec)).exitCode));
+    this.#ended = containers.map((spec, at) => {
+      const message = readFileSync(this.#messageFile(spec)).subarray(-MESSAGE_BYTES).toString();
+      const state = { terminated: { exitCode: codes[at] ?? 0, message } };
+      return { name: spec.name, image: spec.image ?? '', imageID: '', ready: false, restartCount: 0, state };
+    });
     this.#phase = codes.every((code) => code === 0) ? 'Succeeded' : 'Failed';
   }
 
@@ -152,6 +161,10 @@ export class PodWorker {
     if (spec.lifecycle?.postStart !== undefined) unsupported('postStart');
     const image = pullImage(this.directory, spec.image ?? '') ?? unsupported('removing an image');
     const logFile = join(this.directory, 'logs', `${this.#name}_${spec.name}.log`);
+    const messageFile = this.#messageFile(spec);
+    mkdirSync(dirname(messageFile), { recursive: true });
+    writeFileSync(messageFile, '');
+    chmodSync(messageFile, 0o666);
     const container = await startContainer({
       pod: this.#pod,
       spec,
@@ -159,11 +172,16 @@ export class PodWorker {
       network: this.#network,
       volumes: this.#volumes,
       logFile,
+      messageFile,
     });
     this.#running.add(container);
     void container.exitCode.then(() => this.#running.delete(container));
     if (this.#isDeleted()) container.kill('SIGKILL');
     return container;
+  }
+
+  #messageFile({ name }: V1Container): string {
+    return join('/run/messages', `${this.#name}_${name}`);
   }
 
   async #backOff(spec: V1Container, code: number): Promise<void> {
