@@ -15,7 +15,7 @@ export type ConfigVerdict =
   { readonly kind: 'passed' } | { readonly kind: 'refused' | 'unchecked'; readonly message: string };
 
 /** `busy`: the check could not run or end in time, so a retry can get a verdict. */
-type CheckAnswer = ConfigVerdict | { readonly kind: 'busy'; readonly message: string };
+export type CheckAnswer = ConfigVerdict | { readonly kind: 'busy'; readonly message: string };
 
 type ConfigCall = Pick<ReviewHttpCall, 'timeout' | 'receivedAt' | 'signal'>;
 

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { isDeepStrictEqual } from 'node:util';
-import type { ConfigCheck, ConfigVerdict } from '../admission/config-review.js';
+import type { CheckAnswer, ConfigCheck, ConfigVerdict } from '../admission/config-review.js';
 import { budgetOf } from '../admission/deadline.js';
 import { GUARD_PREFIX, unsafeLines } from '../check/local/check-guard.js';
 import type { Checker } from '../check/checker.js';
@@ -23,12 +23,25 @@ export interface ConfigCheckOptions {
   readonly log: Logger;
 }
 
+interface StartedCheck {
+  readonly config: RenderConfig;
+  readonly inUse: RenderConfig | undefined;
+  /** Rejects only for a bug. */
+  readonly answer: Promise<CheckAnswer>;
+}
+
+/** About as long as the ten retries of a client take. */
+const CHECK_MS = 90_000;
+const LATE: CheckAnswer = { kind: 'busy', message: 'the configuration could not be checked in time' };
+
 /**
  * Checks the configurations that are sent for review, one at a time. A review never chooses the command that runs, and
  * unknown callers supply no template, and no line that makes HAProxy open a file, run code or resolve a name.
+ * A check outlasts its review, and the retry gets its answer. Otherwise a slow server would admit no configuration.
  */
 export function configCheck(options: ConfigCheckOptions): ConfigCheck {
   let isBusy = false;
+  let unanswered: StartedCheck | undefined;
   let shipped: RenderConfig | undefined;
   return async (config, call) => {
     const inUse = options.inUse();
@@ -37,21 +50,42 @@ export function configCheck(options: ConfigCheckOptions): ConfigCheck {
     if (!isDeepStrictEqual(config.check.command, known.check.command)) return unchecked('it changes check.command');
     if (!options.trustsCallers && hasNewTemplates(config, [known, shipped]))
       return unchecked('it has new templates; check them with rendergate config --check');
-    if (isBusy) return { kind: 'busy', message: 'another configuration is being checked' };
-    const own = inUse === undefined ? openChecker({ ...options, config: known }) : undefined;
-    const checker = restricted(inUse?.checker ?? (own as Checker), options.trustsCallers);
-    const limit = orTimeout(call.signal, call.receivedAt + budgetOf(call.timeout, known.admission) - performance.now());
-    isBusy = true;
-    const checking = compare(config, inUse?.config, (one) => checkConfig(one, limit, checker)).finally(() => {
-      isBusy = false;
-      void (own as HaproxyChecker | undefined)?.close();
-    });
-    // Ending a template that never returns takes longer than the review may.
-    const verdict = (await unlessAborted(checking, limit)) ? await checking : undefined;
-    if (verdict === undefined || (verdict.kind === 'unchecked' && limit.aborted))
-      return { kind: 'busy', message: 'the configuration could not be checked in time' };
-    return verdict.kind === 'unchecked' && verdict.message.includes(BUSY) ? { kind: 'busy', message: BUSY } : verdict;
+    const leftMs = call.receivedAt + budgetOf(call.timeout, known.admission) - performance.now();
+    if (
+      unanswered === undefined ||
+      unanswered.inUse !== inUse?.config ||
+      !isDeepStrictEqual(unanswered.config, config)
+    ) {
+      if (isBusy) return { kind: 'busy', message: 'another configuration is being checked' };
+      isBusy = true;
+      const limit = AbortSignal.timeout(Math.ceil(Math.max(CHECK_MS, leftMs)));
+      const answer = runCheck(config, known, options, limit).finally(() => (isBusy = false));
+      unanswered = { config, inUse: inUse?.config, answer };
+    }
+    const started = unanswered;
+    if (!(await unlessAborted(Promise.allSettled([started.answer]), orTimeout(call.signal, leftMs)))) return LATE;
+    if (unanswered === started) unanswered = undefined;
+    return started.answer;
   };
+}
+
+async function runCheck(
+  config: RenderConfig,
+  known: RenderConfig,
+  options: ConfigCheckOptions,
+  limit: AbortSignal,
+): Promise<CheckAnswer> {
+  const inUse = options.inUse();
+  const own = inUse === undefined ? openChecker({ ...options, config: known }) : undefined;
+  const checker = restricted(inUse?.checker ?? (own as Checker), options.trustsCallers);
+  try {
+    const verdict = await compare(config, inUse?.config, (one) => checkConfig(one, limit, checker));
+    if (verdict.kind !== 'unchecked') return verdict;
+    if (limit.aborted) return LATE;
+    return verdict.message.includes(BUSY) ? { kind: 'busy', message: BUSY } : verdict;
+  } finally {
+    void (own as HaproxyChecker | undefined)?.close();
+  }
 }
 
 /** A refusal proves nothing if the configuration in use needs objects to pass, too. */

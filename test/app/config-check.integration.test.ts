@@ -103,11 +103,13 @@ describe('a busy server, whose webhook fails open,', () => {
     expect(await post(document(BAD))).toMatchObject({ status: { message: expect.stringContaining(NAMED) } });
   });
 
-  it('asks for a retry if the time of the review is used up, unless the check is skipped', async () => {
+  it('asks for a retry if the time of the review is used up, and goes on checking for that retry', async () => {
     const post = openServer();
 
     expect(await post(document(BAD), 30_000)).toMatchObject(retry('could not be checked in time'));
+    expect(await post(document({}))).toMatchObject(retry('another configuration is being checked'));
     expect(await post(document(BAD, { 'rendergate.dev/skip-check': 'true' }), 30_000)).toMatchObject({ allowed: true });
+    expect(await post(document(BAD))).toMatchObject({ status: { message: expect.stringContaining(NAMED) } });
   });
 });
 

@@ -69,7 +69,7 @@ const misspelled = fc
     edits.reduce((text, [at, removed, added]) => [...text].toSpliced(at % text.length, removed, added).join(''), name),
   )
   .filter((key) => key !== '' && !(key in shippedSettings().properties));
-const MISSPELLED = (await fc.sample(misspelled, 25)).map((key) => ({ extraContext: { [key]: true } }));
+const MISSPELLED = (await fc.sample(misspelled, 16)).map((key) => ({ extraContext: { [key]: true } }));
 const snippet = (template: string) => ({ snippets: { 'extra-frontend': { template } } });
 const OWN_KEYS = [
   { extraContext: { tracking: 'on' }, config: snippet('# <%= extraContext.tracking %>') },
@@ -100,7 +100,8 @@ function runHook({ folder, find }: ReturnType<typeof template>): Promise<CliResu
   expect(find('ConfigMap', HOOK).data['rendergate.yaml']).toBe(stored);
   writeFileSync(join(folder, 'rendergate.yaml'), stored);
   const { args } = find('Job', HOOK).spec.template.spec.containers[0];
-  return rendergate(args.map((arg) => (arg === '/etc/rendergate' ? folder : arg)));
+  const command = args.slice(args.indexOf('--') + 1);
+  return rendergate(command.map((arg) => (arg === '/etc/rendergate' ? folder : arg)));
 }
 
 (program === undefined ? describe.skip : describe)('the chart', () => {

@@ -57,7 +57,7 @@ it('keeps the verdict, the first objects, the fix and the warnings of a long rep
   const objects = Array.from({ length: 50 }, (_, at) => `  object ${at}`);
   const report = ['Traffic: 50 routes change.', '', 'Hold: yes.', ...objects, '  Set "acceptLoss".', ''].join('\n');
 
-  expect(oneLine(report, 'warning: late\n')).toBe(
+  expect(oneLine(report, 'rendering: 1 of 9 instances\nwarning: late\n')).toBe(
     "Hold: yes. object 0 | object 1 | object 2 | object 3 | (46 more lines) | Set 'acceptLoss'. | warning: late",
   );
 });

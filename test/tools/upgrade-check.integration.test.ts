@@ -5,8 +5,7 @@ import { stringify } from 'yaml';
 import { API_VERSION, KIND } from '../../src/config/schema/schema.js';
 import { type CliResult, manifests, rendergate } from '../cli/run-cli.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from '../controller/gateway-objects.js';
-import { issue } from '../controller/tls-objects.js';
-import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
+import { ingress, ingressClass, rule, secret, service } from '../support/objects.js';
 import { makeScratch } from '../support/scratch.js';
 import { FakeInstall } from './live/fake-install.js';
 
@@ -116,13 +115,13 @@ describe('the hook, for a new configuration', () => {
   const CHANGED = { extraContext: { routeMetrics: true } };
 
   beforeEach(async () => {
-    const spec = {
-      rules: [rule('shop.test', ['Prefix', '/', 'web'])],
-      tls: [{ hosts: ['shop.test'], secretName: 'tls' }],
-    };
-    const secret = tlsSecret('shop/tls', await issue('shop', ['shop.test']));
+    const rules = [rule('shop.test', ['Prefix', '/', 'web'])];
+    // A Secret of this type is read by its name, and not listed.
+    const annotations = { 'auth-type': 'basic', 'auth-secret': 'users' };
+    const web = ingress('shop', 'web', { rules }, annotations);
+    const users = secret('shop/users', { auth: 'ann:$5$salt$Gcm6FsVtF/Qa77ZKD.iwsJlCVPY0XSMgLJL0Hnww/c1' });
     install.accept(mounted({}));
-    await install.publish([[ingressClass, ingress('shop', 'web', spec), secret, ...service('shop', 'web', 80)]]);
+    await install.publish([[ingressClass, web, users, ...service('shop', 'web', 80)]]);
   });
 
   it('fails if any one of its reads fails', async () => {
@@ -130,7 +129,7 @@ describe('the hook, for a new configuration', () => {
     install.fails = (path) => !paths.add(path);
     expect(await withSpec(CHANGED)).toMatchObject({ code: 0, stdout: expect.stringContaining('Verdict: allowed') });
     const read = [...paths].filter((path) => /\/(secrets|ingresses|ingressclasses|services)\b/.test(path));
-    expect(read).toContain('/api/v1/namespaces/shop/secrets/tls');
+    expect(read).toContain('/api/v1/namespaces/shop/secrets/users');
 
     for (const failing of read) {
       install.fails = (path) => path === failing;

@@ -2,11 +2,12 @@
 
 /** Of the indented lines below a heading. The last one is shown too, because it often has the fix. */
 const FIRST_ITEMS = 4;
+const PROGRESS = /^rendering: .*/gm;
 
 /** The last paragraph of a command's output, which has its verdict, and its warnings and errors. */
 export function oneLine(stdout: string, stderr: string): string {
   const verdict = stdout.split('\n\n').at(-1) ?? '';
-  const blocks = `${verdict}\n${stderr}`.split(/\n(?=\S)/).map(foldBlock);
+  const blocks = `${verdict}\n${stderr.replace(PROGRESS, '')}`.split(/\n(?=\S)/).map(foldBlock);
   return blocks
     .filter((block) => block !== '')
     .join(' | ')

@@ -102,10 +102,12 @@ export class FakeInstall {
     const isReport = resource === 'routereports';
     if (isReport && !this.hasReports) return undefined;
     const kind = isReport ? 'RouteReport' : SHIPPED.watchedResources.find((watch) => watch.resource === resource)?.kind;
-    const label = searchParams.get('labelSelector')?.split(/[=,]/)[0];
+    const label = /^[^=,!]+(?=[=,]|$)/.exec(searchParams.get('labelSelector') ?? '')?.[0];
+    const type = /^type=(.*)/.exec(searchParams.get('fieldSelector') ?? '')?.[1];
     const items = (isReport ? this.reports : this.objects).filter(
       ({ metadata, ...object }) =>
         object.kind === kind &&
+        (type === undefined || object.type === type) &&
         (namespace ?? metadata.namespace) === metadata.namespace &&
         (label === undefined || label in (metadata.labels ?? {})),
     );
