@@ -161,6 +161,8 @@ export class PodWorker {
     if (spec.lifecycle?.postStart !== undefined) unsupported('postStart');
     const image = pullImage(this.directory, spec.image ?? '') ?? unsupported('removing an image');
     const logFile = join(this.directory, 'logs', `${this.#name}_${spec.name}.log`);
+    // A hook has the name of the one before it.
+    if (this.#pod.spec?.restartPolicy === 'Never' && !isSidecar(spec)) writeFileSync(logFile, '');
     const messageFile = this.#messageFile(spec);
     mkdirSync(dirname(messageFile), { recursive: true });
     writeFileSync(messageFile, '');
