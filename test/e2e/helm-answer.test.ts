@@ -85,8 +85,8 @@ scenario("Helm's answer", (step) => {
     expect(line).not.toContain('\\');
     expect(output).toMatch(/Error: .*rendergate-wait/);
     expect(await marks(cluster)).toEqual(['two', 'two']);
-    const [, command = ''] = /kubectl (describe pod [\w-]+)/.exec(line) ?? [];
-    expect(await cluster.kubectl([...command.split(' '), ...OWN])).toMatch(/\n +cause: .*ingresses shop\/new/);
+    const [, command = ''] = /kubectl (describe pod [\w -]+)/.exec(line) ?? [];
+    expect(await cluster.kubectl(command.split(' '))).toMatch(/\n +cause: .*ingresses shop\/new/);
     const status = await text(cluster.spawn(process.execPath, [CLI, 'status']).stdout);
     expect(status).toContain(`${REMOVED}["new.test"]`);
   });

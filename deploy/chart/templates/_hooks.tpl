@@ -106,7 +106,7 @@ spec:
 {{- define "rendergate.hookContainer" -}}
 {{- $hook := list "hook" "--timeout" (int .root.Values.hookTimeoutSeconds | toString) }}
 {{- if include "rendergate.printsLog" . }}
-  {{- $hook = append $hook "--one-line" }}
+  {{- $hook = concat $hook (list "--one-line" "--namespace" .root.Release.Namespace) }}
   {{- with .advice }}{{ $hook = concat $hook (list "--advice" .) }}{{ end }}
 {{- end -}}
 - name: check

@@ -15,6 +15,7 @@ export function addHookCommand(root: Command): void {
     .argument('<command...>', 'the command and its options, after --')
     .option('--timeout <duration>', 'how long the command may run, such as 90s or 5m', longSeconds, 240)
     .option('--one-line', "print the result in one line, and write the whole output to the container's termination log")
+    .option('--namespace <name>', "the Pod's namespace, for the kubectl command in that line", 'rendergate')
     .option('--advice <text>', 'what to print after a failure')
     .addHelpText('after', EXAMPLES)
     .action(async (command: string[], options: HookOptions) =>

@@ -10,6 +10,7 @@ export interface HookOptions {
   /** Seconds. */
   readonly timeout: number;
   readonly oneLine?: boolean;
+  readonly namespace: string;
   readonly advice?: string;
 }
 
@@ -31,17 +32,20 @@ export async function runHook(command: readonly string[], options: HookOptions):
   const advice = child.exitCode !== 0 && options.advice !== undefined ? `${options.advice}\n` : '';
   const errors = stderr + cause + advice;
   process.exitCode = child.exitCode ?? 2;
-  if (options.oneLine === true) return report(stdout, errors);
+  if (options.oneLine === true) return report(stdout, errors, options.namespace);
   process.stdout.write(stdout);
   process.stderr.write(errors);
 }
 
-async function report(stdout: string, stderr: string): Promise<void> {
+async function report(stdout: string, stderr: string, namespace: string): Promise<void> {
   // Only a kubelet creates the file.
   const isKept = await writeFile(TERMINATION_LOG, stdout + stderr, { flag: 'r+' }).then(
     () => process.exitCode !== 0,
     () => false,
   );
-  const line = oneLine(stdout, isKept ? `${stderr}For more, run kubectl describe pod ${hostname()}` : stderr);
+  const line = oneLine(
+    stdout,
+    isKept ? `${stderr}For more, run kubectl describe pod ${hostname()} -n ${namespace}` : stderr,
+  );
   if (line !== '') process.stdout.write(`${line}\n`);
 }

@@ -107,7 +107,7 @@ export class FakeInstall {
     const items = (isReport ? this.reports : this.objects).filter(
       ({ metadata, ...object }) =>
         object.kind === kind &&
-        (type === undefined || object.type === type) &&
+        (type === undefined || ('type' in object && object.type === type)) &&
         (namespace ?? metadata.namespace) === metadata.namespace &&
         (label === undefined || label in (metadata.labels ?? {})),
     );
