@@ -88,7 +88,7 @@ declare module 'rendergate' {
       secret: string;
       rank?: string | undefined;
       names?: string[] | undefined;
-      isOutOfDate?: boolean | undefined;
+      outOfDate?: { validFrom?: number } | undefined;
     }): void;
     route(record: TrafficRoute): void;
     backend(record: TrafficBackend): void;

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Impact } from '../../src/render/protocol/traffic.js';
 import type { ExplainedEntryPoint } from '../../src/tools/explain/request.js';
-import { isProblem } from '../../src/render/protocol/route-report.js';
+import { isProblem, TLS_FAILS } from '../../src/render/protocol/route-report.js';
 import type { RouteRow } from '../../src/tools/routes/route-row.js';
 import { hasValue } from '../controller/reference-matcher.js';
+import { CERTIFICATES } from './objects.js';
 import type { Observation } from './proxy.js';
 import { entryPointsOf, INGRESS, type TestRequest } from './requests.js';
 
@@ -63,7 +64,14 @@ function agrees(row: RouteRow, { status, service, endpoint, certificate }: Obser
     (backend) => backend.service === service && backend.endpoints?.includes(endpoint),
   );
   const isPartial = row.state === 'no-endpoints' ? row.backends.length > 1 : row.cause?.includes('for some requests');
+  // The client accepts any certificate.
+  if (row.cause?.startsWith(TLS_FAILS)) return isReached && !isValidFor(certificate, row.match?.host ?? '');
   return isReached && (row.state === 'serving' || row.state === 'quarantined' || isPartial === true);
+}
+
+function isValidFor(secret: string | undefined, host: string): boolean {
+  const [, names = []] = Object.entries(CERTIFICATES).find(([name]) => secret?.endsWith(`/${name}`)) ?? [];
+  return !host.startsWith('*') && names.some((name) => name === host || name === host.replace(/^[^.]+/, '*'));
 }
 
 /** Whether the row shows why HAProxy itself may answer. A malformed request is refused on any route. */

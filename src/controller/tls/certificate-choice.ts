@@ -20,6 +20,8 @@ export interface Candidate {
   keyType: string | undefined;
   /** Whether it is within its validity period. */
   isCurrent: boolean;
+  /** Set if that period has not begun. */
+  validFrom?: number | undefined;
 }
 
 /** How well a certificate suits a host. The smallest is best. */
@@ -28,9 +30,9 @@ export type Fit = (typeof FIT)[keyof typeof FIT];
 
 /** Reading the clock makes the caller run again when the certificate becomes valid, and when it expires. */
 export function candidateOf(clock: Clock | undefined, secret: string, leaf: CertificateInfo | undefined): Candidate {
-  const isCurrent =
-    !leaf || !clock || (clock.hasPassed(leaf.notBefore - CLOCK_SKEW_MS) && !clock.hasPassed(leaf.notAfter));
-  return { secret, isExplicit: true, names: new Set(leaf?.names), keyType: leaf?.keyType, isCurrent };
+  const validFrom = leaf && clock && !clock.hasPassed(leaf.notBefore - CLOCK_SKEW_MS) ? leaf.notBefore : undefined;
+  const isCurrent = !leaf || !clock || (validFrom === undefined && !clock.hasPassed(leaf.notAfter));
+  return { secret, isExplicit: true, names: new Set(leaf?.names), keyType: leaf?.keyType, isCurrent, validFrom };
 }
 
 export function covers({ names }: Candidate, host: string): boolean {
@@ -56,12 +58,14 @@ export function isUnknown(candidate: Candidate): boolean {
 export type Defects = {
   /** If it does not cover all of the host: the names below that wildcard which it has. */
   names?: string[];
-  isOutOfDate?: true;
+  /** It has expired, unless `validFrom` is set. */
+  outOfDate?: { validFrom?: number };
 };
 
 export function defectsOf(candidate: Candidate | undefined, host: string): Defects {
   if (!candidate || isUnknown(candidate)) return {};
-  const period = candidate.isCurrent ? {} : ({ isOutOfDate: true } as const);
+  const { isCurrent, validFrom } = candidate;
+  const period = isCurrent ? {} : { outOfDate: validFrom === undefined ? {} : { validFrom } };
   if (covers(candidate, host)) return period;
   const names = host.startsWith('*') ? [...candidate.names].filter((name) => name.endsWith(host.slice(1))) : [];
   return names.length <= MAX_DECLARED_NAMES ? { names, ...period } : period;

@@ -17,23 +17,23 @@ export function failureText({ cause, fix }: Failure): string {
 }
 
 /** Why a client that verifies certificates fails. */
-export type CertificateFault = 'missing' | 'other-names' | 'out-of-date';
+export interface CertificateFault {
+  readonly type: 'missing' | 'other-names' | 'out-of-date';
+  /** Set if the certificate is not valid yet. In milliseconds since 1970. */
+  readonly validFrom?: number | undefined;
+}
 
 /** @param secrets Those of the certificate. */
 export function certificateFailure(
-  fault: CertificateFault,
+  { type, validFrom }: CertificateFault,
   host: string,
   secrets = '',
 ): { readonly cause: string; readonly fix: string } {
-  if (fault === 'out-of-date')
-    return {
-      cause: `the certificate in Secret ${secrets} has expired or is not valid yet`,
-      fix: 'have its owner renew it',
-    };
-  const cause =
-    fault === 'missing'
-      ? `there is no certificate for ${host}`
-      : `the certificate in Secret ${secrets} is not valid for ${host}`;
+  const subject = `the certificate in Secret ${secrets}`;
+  if (validFrom !== undefined)
+    return { cause: `${subject} is not valid yet`, fix: "wait, or check the clock of the certificate's issuer" };
+  if (type === 'out-of-date') return { cause: `${subject} has expired`, fix: 'have its owner renew it' };
+  const cause = type === 'missing' ? `there is no certificate for ${host}` : `${subject} is not valid for ${host}`;
   return {
     cause,
     fix: 'name a Secret with a certificate for the host in spec.tls, or in the certificateRefs of the listener',

@@ -81,8 +81,8 @@ function declaredRoute(route: DeclaredRoute, facts: RouteFacts, visible: string 
 
 function tlsProblemOf(fault: CertificateFault, host: string, secrets: string | undefined): ReportedFinding {
   const { cause, fix } = certificateFailure(fault, host, secrets);
-  const reason = fault === 'out-of-date' ? 'CertificateExpired' : 'CertificateNameMismatch';
-  return { reason, severity: 'problem', cause: TLS_FAILS + cause, fix };
+  const reason = fault.type === 'out-of-date' ? 'CertificateExpired' : 'CertificateNameMismatch';
+  return { reason, severity: 'problem', cause: TLS_FAILS + cause, fix, until: fault.validFrom };
 }
 
 function diagnose(route: DeclaredRoute, { quarantine, servers }: RouteFacts, visible: string | undefined): Diagnosis {

@@ -199,7 +199,7 @@ export class PartBuilder {
       entryPoint: certificateOwnerOf(index, entryPoint),
       host,
       secret: report.OTHER_NAMESPACE,
-      ...(fault && (fault === 'out-of-date' ? { isOutOfDate: true } : { names: [] })),
+      ...(fault && (fault.type === 'out-of-date' ? { outOfDate: { validFrom: fault.validFrom } } : { names: [] })),
     });
   }
 }

@@ -6,10 +6,10 @@ import type { Listener, Route, Router } from './router.js';
 
 /** Undefined also without a certificate. A wildcard has other names only if no host below it is covered. */
 export function certificateFaultOf(router: Router, entryPoint: string, host: string): CertificateFault | undefined {
-  const [{ names, isOutOfDate = false } = {}] = router.certificates(entryPoint, host);
+  const [{ names, outOfDate } = {}] = router.certificates(entryPoint, host);
   const covers = (name: string): boolean => host.startsWith('*') || singleLabelPatternsOf(host).includes(name);
-  if (names?.some(covers) === false) return 'other-names';
-  return isOutOfDate ? 'out-of-date' : undefined;
+  if (names?.some(covers) === false) return { type: 'other-names' };
+  return outOfDate && { type: 'out-of-date', ...outOfDate };
 }
 
 /** Every host can get the default certificate. One that does not ask for TLS loses nothing if that has other names. */
@@ -25,8 +25,8 @@ export function routeFaultOf(
   const [served] = router.certificates(entryPoint, host);
   const isDefault = served?.host === '*' && (scheme === undefined || sharingOf(router.index, entryPoint) !== undefined);
   const needsTls = record.needsTls === true && host === record.host;
-  if (served === undefined) return needsTls ? 'missing' : undefined;
+  if (served === undefined) return needsTls ? { type: 'missing' } : undefined;
   const fault = certificateFaultOf(router, entryPoint, host);
   if (needsTls || (scheme === 'https' && !isDefault)) return fault;
-  return fault === 'out-of-date' && host !== '*' ? fault : undefined;
+  return fault?.type === 'out-of-date' && host !== '*' ? fault : undefined;
 }

@@ -33,8 +33,8 @@ export interface CertificateRecord {
   readonly rank?: string;
   /** Set if the certificate does not cover all of `host`: the names below that wildcard which it does cover. */
   readonly names?: readonly string[];
-  /** It has expired, or is not valid yet. */
-  readonly isOutOfDate?: boolean;
+  /** It has expired, or is valid only from a later time, in milliseconds since 1970. */
+  readonly outOfDate?: { readonly validFrom?: number };
 }
 
 export interface Condition {
@@ -229,7 +229,14 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'isStream?': flag,
     'hasHttp3?': flag,
   },
-  certificate: { entryPoint: key, host: key, secret: key, 'rank?': key, 'names?': [key], 'isOutOfDate?': flag },
+  certificate: {
+    entryPoint: key,
+    host: key,
+    secret: key,
+    'rank?': key,
+    'names?': [key],
+    'outOfDate?': { 'validFrom?': number },
+  },
   route: {
     ...place,
     'regex?': { source: text, prefix: text, 'isWhole?': flag, 'length?': number },

@@ -111,7 +111,7 @@ function traceAt(
       : { ...trace, answer };
   if (scheme === 'https' && certificate === undefined) {
     const failure = listener?.record.failure;
-    const reason = failure === undefined ? certificateFailure('missing', host).cause : failureText(failure);
+    const reason = failure === undefined ? certificateFailure({ type: 'missing' }, host).cause : failureText(failure);
     return refuse({ cause: `the TLS handshake fails: ${reason}` });
   }
   if (isRefusedPath(path)) {

@@ -40,7 +40,7 @@ export function publishCrtList(
     const excluded = isEcdsa ? exclusionsOf(line, withoutEcdsa.get(host) ?? []) : '';
     if (excluded === undefined) continue;
     text.push(`certs/${certificateFile(secret)} ${excluded}${host}\n`);
-    traffic.certificate({ entryPoint, host, secret, names: line.names, isOutOfDate: line.isOutOfDate });
+    traffic.certificate({ entryPoint, host, secret, names: line.names, outOfDate: line.outOfDate });
   }
   if (text.length > 0) shared.publish('crt-list', `${name}.txt`, text.join(''));
   return fallback !== undefined;

@@ -84,7 +84,7 @@ export function publishChoices(instance: Instance, own: Publisher, choices: Choi
   const groups = new Map<string, LineGroup>();
   for (const { name, offer } of choices) {
     if (isOtherNamespace(instance, offer.rank ?? undefined) || isImplied(instance, name, offer)) continue;
-    const { certificates, hasEcdsa, names, isOutOfDate } = offer;
+    const { certificates, hasEcdsa, names, outOfDate } = offer;
     const isOwn = offer.rank === own.rank && own.listed.has(name);
     const rank = `${isOwn ? '' : '~~'}${own.rank}`;
     const title = isOwn ? `the certificate for ${name}` : null;
@@ -92,7 +92,7 @@ export function publishChoices(instance: Instance, own: Publisher, choices: Choi
     const files = certificates.map(({ file }) => file);
     shared.publish('served', name, { rank: own.rank, ...(isWildcard && { files, hasEcdsa }) }, { rank, title });
     for (const { secret } of certificates) {
-      traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: name, secret, rank, names, isOutOfDate });
+      traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: name, secret, rank, names, outOfDate });
     }
     if (isWildcard) continue;
     if (!hasEcdsa) shared.publish(`rsa-hosts ${wildcardOf(name)}`, name, name);
