@@ -67,7 +67,7 @@ describe('rendergate explain --url', () => {
        endpoints    127.0.0.1:8001
        canary       Service shop/next:80 for 20%
        endpoints    127.0.0.1:8002
-        state        serving
+       state        serving
      "
     `);
     expect(code).toBe(0);
