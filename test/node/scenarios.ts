@@ -16,21 +16,17 @@ async function unconfirmed(install: Installation): Promise<boolean[]> {
 
 const setting: Scenario = async (install) => {
   const hasHeader = async () => /^x-revision: two/im.test(await install.get('t1', '-i'));
-  const seconds: string[] = [];
-  const serve = async (isSet: boolean) => {
-    const started = performance.now();
-    await install.rendergate('wait');
-    seconds.push(((performance.now() - started) / 1000).toFixed(1));
+  const assertServed = async (isSet: boolean) => {
     for (let request = 0; request < 10; request++) assert.equal(await hasHeader(), isSet);
-    assert.ok(performance.now() - started < 30_000, 'the setting has waited for the kubelet');
+    await install.rendergate('wait');
   };
   await install.withoutLoss(async () => {
     await upgrade(install, '--set=extraContext.responseHeaders.set.X-Revision=two', ...WAIT);
-    await serve(true);
+    await assertServed(true);
     await rollBack(install);
-    await serve(false);
+    await assertServed(false);
   });
-  return `a change and its rollback were served ${seconds.join(' and ')} s after Helm returned`;
+  return 'a change and its rollback were served when Helm returned';
 };
 
 const brokenFollower: Scenario = async (install) => {

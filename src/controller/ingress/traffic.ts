@@ -50,7 +50,8 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
     if (redirect) traffic.route(defaultRoute(name, `redirect:${name}`, 'metadata.annotations'));
   }
   const fields = fieldsOf(instance, plan);
-  declarePaths(instance, plan, fields);
+  const needsTls = tlsTestOf(instance);
+  declarePaths(instance, plan, fields, needsTls);
   declareSlashEntries(instance, plan, fields);
   const defaultField = plan.implicitFallback ? 'metadata.annotations' : 'spec.defaultBackend';
   for (const host of defaultHosts(plan)) {
@@ -60,7 +61,7 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
       traffic.route({
         ...record,
         isUnrouted: plan.implicitFallback === 'unrouted' || undefined,
-        needsTls: needsTls(instance, host),
+        needsTls: needsTls(host),
       });
   }
   for (const host of unroutedHosts(instance, plan))
@@ -92,17 +93,13 @@ export function ingressRoutesOf(instance: Reader): BackendRoute[] {
   });
 }
 
-/** An entry without a Secret does not count, because TLS may end at a load balancer. */
-function needsTls({ item }: Reader, host: string): true | undefined {
-  const entries = listOf(item.spec?.tls).filter((entry) => entry?.secretName);
-  const names = [host, wildcardOf(host)];
-  return (
-    (entries.some(
-      (entry) => listOf(entry?.hosts).length === 0 || names.some((name) => listOf(entry?.hosts).includes(name)),
-    ) &&
-      host !== '*') ||
-    undefined
-  );
+type TlsTest = (host: string) => true | undefined;
+
+/** Whether the Ingress asks for TLS for a host. An entry without a Secret does not, because TLS may end at a load balancer. */
+function tlsTestOf({ item }: Reader): TlsTest {
+  const lists = listOf(item.spec?.tls).flatMap((entry) => (entry?.secretName ? [listOf(entry.hosts)] : []));
+  const names = new Set(lists.flatMap((hosts) => (hosts.length > 0 ? hosts : '*')));
+  return (host) => (host !== '*' && (names.has(host) || names.has('*') || names.has(wildcardOf(host)))) || undefined;
 }
 
 function defaultRoute(host: string, name: string, field: string): TrafficRoute {
@@ -114,7 +111,7 @@ export function pathTypeOf(route: Pick<PathRule, 'exact' | 'path'>): TrafficRout
   return isStringPrefix(route) ? 'string-prefix' : 'prefix';
 }
 
-function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, string>): void {
+function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, string>, needsTls: TlsTest): void {
   const { traffic, shared } = instance;
   for (const rule of [...plan.hosts, ...(plan.challenges ?? [])]) {
     const { host, routes } = rule;
@@ -131,7 +128,7 @@ function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, s
         field: fields.get(routeKey(host, route)) ?? fields.get(`${host}${path}/`) ?? 'metadata.annotations',
         backends: [{ name: backendNameAt(plan, route.backend) }],
         isExpected: isChallengePath(path) || undefined,
-        needsTls: isChallenge ? undefined : needsTls(instance, host),
+        needsTls: isChallenge ? undefined : needsTls(host),
       };
     };
     const active = activeRoutes(instance, plan, host, routes);

@@ -9,6 +9,7 @@ import { KubeCluster } from '../../../src/cluster/watch/kube-cluster.js';
 import type { WatchedResource } from '../../../src/config/render-config.js';
 import { FakeApiServer, object, refusal } from '../fake-api-server.js';
 import { until } from '../../support/until.js';
+import { scaleBackoff } from '../../support/backoff.js';
 
 const SECRETS: WatchedResource = {
   alias: 'secrets',
@@ -59,7 +60,7 @@ it('leaves nothing with a long-lived signal when it has read an object', async (
 
 it('reads an object until there is an answer, and says meanwhile why there is none', async () => {
   // No wait between the tries.
-  jest.spyOn(Math, 'random').mockReturnValue(-1);
+  scaleBackoff(0);
   let problems: readonly string[] = [];
   fake.lists.push(refusal(500), (response, query, request) => {
     problems = cluster.problems;

@@ -11,6 +11,7 @@ import { cutOccurrence } from '../../support/encode-occurrence.js';
 import { until } from '../../support/until.js';
 import { event, FakeApiServer, list, refusal } from '../../cluster/fake-api-server.js';
 import { configOf } from '../stream/stream-site.js';
+import { scaleBackoff } from '../../support/backoff.js';
 
 describe('a follower', () => {
   let fake: FakeApiServer;
@@ -40,7 +41,7 @@ describe('a follower', () => {
       apply: async ({ list }, { occurrence }) => void taken.push(`${occurrence}: ${(await list()).files.length}`),
     });
     // The wait after a failure takes days.
-    jest.spyOn(Math, 'random').mockReturnValue(1_000_000);
+    scaleBackoff(1_000_000);
   });
 
   afterEach(async () => {
