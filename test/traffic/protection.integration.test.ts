@@ -33,10 +33,29 @@ function isListed({ host, path }) {
   );
 }
 
+const isRoute = ({ alias }) => alias === 'ingresses' || alias === 'httproutes';
+
+/** Few generated objects have a rule that admits the test's clients. */
+function withAllowList({ text }) {
+  const { metadata, ...object } = JSON.parse(text);
+  const annotations = { ...metadata.annotations, 'rendergate.dev/allow-source-range': '127.0.0.0/8' };
+  return stored({ ...object, metadata: { ...metadata, annotations } });
+}
+
 /** As Helm renames an object: the new one comes first. It loses its annotations on the way. */
 function renaming(object) {
   const renamed = { ...object, metadata: { namespace: object.metadata.namespace, name: `${object.metadata.name}-v2` } };
   return [stored(renamed), deleted(object)];
+}
+
+/** If the answer depends on a value that is in no report, the command renders the objects. */
+async function explainAsCommand(engine, view, request) {
+  const traffic = new ViewTraffic(view);
+  const [reported] = await explain(view, traffic, request);
+  if (!traffic.lacksValues) return reported;
+  const rendered = await viewOfEngine(engine);
+  await engine.host.request('resetReports', {});
+  return (await explain(rendered, new ViewTraffic(rendered), request))[0];
 }
 
 /** @param open The same install without the setting. */
@@ -46,12 +65,8 @@ async function check(guarded, open, requests, tally) {
     observe(await host.request('acceptedFiles', null), [...requests, ...asStranger]);
   const [now, before] = await Promise.all([answersOf(guarded), answersOf(open)]);
   const view = await reportedView(guarded);
-  const rendered = await viewOfEngine(guarded);
-  const traffic = new ViewTraffic(view);
   for (const [at, request] of requests.entries()) {
-    const [reported] = await explain(view, traffic, request);
-    // As the command does, if the answer depends on a value that is in no report.
-    const [explained] = traffic.lacksValues ? await explain(rendered, new ViewTraffic(rendered), request) : [reported];
+    const explained = await explainAsCommand(guarded, view, request);
     const strangerAt = requests.length + at;
     const evidence = JSON.stringify({
       request,
@@ -86,8 +101,8 @@ it.each([false, true])(
     for (let seed = 1; seed <= HISTORIES; seed++) {
       const random = new Random(2 * seed + Number(isShared));
       const changes = new Changes(random, fixtures, isShared);
-      const initial = changes.initial();
-      const routes = initial.filter(({ alias }) => alias === 'ingresses' || alias === 'httproutes');
+      const initial = changes.initial().map((one) => (isRoute(one) && random.chance(40) ? withAllowList(one) : one));
+      const routes = initial.filter(isRoute);
       const steps = [...[1, 2, 3].map(() => changes.next().change), ...renaming(JSON.parse(random.pick(routes).text))];
       const requests = Array.from({ length: 40 }, () =>
         randomRequest(random, randomAim(random, initial, steps), isShared),

@@ -90,7 +90,8 @@ export class PartBuilder {
       const findings = facts.quarantine === undefined ? findingsOf(subject, events) : [];
       const warnings = hasFailure(facts, declarations) ? warningsOf(subject, events) : undefined;
       const isUnserved = routes.length > 0 || findings.some(({ severity }) => severity === 'unserved');
-      const hosts = isUnserved && facts.declared.length === 0 ? hostsIn(served) : [];
+      const hasTraffic = declarations.some(({ kind }) => kind === 'route' || kind === 'listener');
+      const hosts = isUnserved && !hasTraffic ? hostsIn(served) : [];
       return {
         ...about,
         routes,
