@@ -17,7 +17,7 @@ import { misprediction } from './properties.js';
 import { observe } from './proxy.js';
 import { randomRequest } from './requests.js';
 
-const HISTORIES = Number(process.env['PROTECTION_RUNS'] ?? 4);
+const HISTORIES = Number(process.env['PROTECTION_RUNS'] ?? 7);
 /** No generated list has this address. */
 const STRANGER = '203.0.113.9';
 const requiredProtection = {
@@ -76,8 +76,11 @@ async function check(guarded, open, requests, tally) {
     });
     if (isListed(request) && request.path !== CHALLENGE)
       expect([now[strangerAt].service, evidence]).toEqual([undefined, evidence]);
-    const hasRule = before[strangerAt].status === 403 && before[at].status !== 403;
-    const isClosed = now[at].status === 403 && before[at].status !== 403;
+    // A rule with weights chooses its backend at random.
+    const isOnlyRefusal = ({ status, backend }) =>
+      status === 403 && before[at].status !== 403 && backend === before[at].backend;
+    const hasRule = isOnlyRefusal(before[strangerAt]);
+    const isClosed = isOnlyRefusal(now[at]);
     // A solver takes only plain challenges, whatever its host.
     if (!isListed(request) || hasRule)
       expect([isClosed && request.path !== CHALLENGE, evidence]).toEqual([false, evidence]);
