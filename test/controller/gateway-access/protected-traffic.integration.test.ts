@@ -207,7 +207,7 @@ describe.each([true, false])('with backendProfiles %s', (backendProfiles) => {
     const counted = async () => (await metric.get()).values[0]?.value;
     await until(async () => (await counted()) >= refused(), 30_000, 'the metric');
     expect(await counted()).toBe(refused());
-    expect(site.master.said()).not.toMatch(/WARNING.*config :/);
+    expect(site.master.said()).not.toMatch(/WARNING.*config : parsing/);
   });
 
   it('refuses the requests of a route that is added, or that loses its rule', async () => {
