@@ -5,7 +5,7 @@ import { includesHost, wildcardOf } from '../common/hostnames.js';
 import { type Instance, objectKey } from '../common/instance.js';
 import { reportNewDefault } from '../common/new-defaults.js';
 import { answersEverything } from '../features/fixed-responses/model.js';
-import { entriesOf, isListed, requiresProtection } from '../features/required-protection/entries.js';
+import { entriesOf, isListed, overlapTest, requiresProtection } from '../features/required-protection/entries.js';
 import { answersAll } from './traffic.js';
 
 /** A host and a path of the object, and one backend that gets their requests. */
@@ -38,7 +38,9 @@ export function withProtection<B extends Backend>(
   { accessOf, routes }: { accessOf: (backend: B) => AccessRule[]; routes: () => BackendRoute[] },
 ): B[] {
   if (!requiresProtection(instance.extraContext)) return backends;
-  const byBackend = Map.groupBy(routes(), ({ backend }) => backend);
+  const all = routes();
+  const byBackend = Map.groupBy(all, ({ backend }) => backend);
+  const entries = entriesOf(instance.extraContext, unique(all.map(({ host }) => host)));
   const open: BackendRoute[] = [];
   const result = backends.map((backend) => {
     const { name, policy, upstream, parents } = backend;
@@ -53,13 +55,14 @@ export function withProtection<B extends Backend>(
     });
     open.push(...own);
     if (!upstream) return backend;
-    const requests = entriesOf(instance.extraContext, unique(own.map(({ host }) => host)));
+    const overlaps = overlapTest(own.map(({ host }) => host));
+    const requests = entries.filter(({ host }) => overlaps(host));
     const declared = requests.some(({ isExempt }) => !isExempt)
       ? { cause: CAUSE, fix: FIX, requests, skipsHosts: privateHosts }
       : undefined;
     return { ...backend, policy: { ...policy, unprotected: { privateHosts, declared } } };
   });
-  report(instance, open, entriesOf(instance.extraContext, unique(open.map(({ host }) => host))));
+  report(instance, open, entries);
   return result;
 }
 

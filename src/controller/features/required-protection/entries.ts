@@ -17,13 +17,26 @@ export function specificityOf(host: string): number {
  * @param hosts Leaves out the entries that overlap none of these.
  */
 export function entriesOf({ requiredProtection = {} }: ExtraContext, hosts = ['*']): RefusedRequests[] {
-  const exceptions = (requiredProtection.except ?? []).map((entry): RefusedRequests => {
-    const [host = '', ...elements] = entry.split('/').filter(Boolean);
-    return { host, path: elements.length > 0 ? `/${elements.join('/')}/` : undefined, isExempt: true };
-  });
-  const all = [...exceptions, ...(requiredProtection.hosts ?? []).map((host) => ({ host }))];
-  const overlapping = all.filter(({ host }) => hosts.some((one) => includesHost(host, one) || includesHost(one, host)));
-  return sortBy(overlapping, ({ host }) => -specificityOf(host));
+  const { hosts: listed = [], except = [] } = requiredProtection;
+  const overlaps = overlapTest(hosts);
+  const exceptions = except
+    .filter((entry) => overlaps(entry.includes('/') ? entry.slice(0, entry.indexOf('/')) : entry))
+    .map((entry): RefusedRequests => {
+      const [host = '', ...elements] = entry.split('/').filter(Boolean);
+      return { host, path: elements.length > 0 ? `/${elements.join('/')}/` : undefined, isExempt: true };
+    });
+  const all = [...exceptions, ...listed.filter(overlaps).map((host) => ({ host }))];
+  return sortBy(all, ({ host }) => -specificityOf(host));
+}
+
+/** Whether a host or a wildcard has a name in common with one of these. */
+export function overlapTest(hosts: string[]): (host: string) => boolean {
+  const own = new Set(hosts);
+  const wildcards = [...own].filter((one) => one.startsWith('*'));
+  return (host) =>
+    own.has(host) ||
+    wildcards.some((one) => includesHost(one, host)) ||
+    (host.startsWith('*') && hosts.some((one) => includesHost(host, one)));
 }
 
 /** A wildcard stands for the names below it that no entry has. @param path Every path of the route starts with it. */
