@@ -1,3 +1,4 @@
+import { TLS_FAILS } from '../protocol/route-report.js';
 import {
   type AccessRule,
   type Action,
@@ -112,7 +113,7 @@ function traceAt(
   if (scheme === 'https' && certificate === undefined) {
     const failure = listener?.record.failure;
     const reason = failure === undefined ? certificateFailure({ type: 'missing' }, host).cause : failureText(failure);
-    return refuse({ cause: `the TLS handshake fails: ${reason}` });
+    return refuse({ cause: TLS_FAILS + reason });
   }
   if (isRefusedPath(path)) {
     const cause = 'the path has an invalid percent-encoding, or an element "." or ".." other than a plain "/./"';

@@ -4,6 +4,7 @@ import { apiClient } from '../../app/startup/kube-options.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { warn } from '../../input/summary.js';
 import { messageOf } from '../../util/system-error.js';
+import { includesHost } from '../../render/traffic/hosts.js';
 import { UsageError } from '../../util/usage-error.js';
 import { columns } from '../columns.js';
 import { printableJson } from '../explain/report.js';
@@ -104,9 +105,7 @@ async function select(view: View, namespace: string | undefined, { host }: Route
 /** Includes the wildcards that may take requests for the host. */
 function isForHost({ match }: RouteRow, wanted: string | undefined): boolean {
   if (wanted === undefined) return true;
-  const host = match?.host ?? '';
-  const name = wanted.toLowerCase();
-  return host === name || (host.startsWith('*') && name.endsWith(host.slice(1)));
+  return includesHost(match?.host ?? '', wanted.toLowerCase());
 }
 
 /** A table without routes may have missed them. */
