@@ -113,6 +113,7 @@ declare module 'rendergate' {
     isStream?: boolean | undefined;
     hasHttp3?: boolean | undefined;
     aliasOf?: string | undefined;
+    refused?: RefusedRequests[] | undefined;
     scheme?: 'http' | 'https' | undefined;
     port?: number | undefined;
     rank?: string | undefined;

@@ -20,8 +20,6 @@ declare module '../common/cells.js' {
     route: Rank;
     /** The claims to another name of a host, by that name. */
     alias: { host: string; rank: Rank; redirect: boolean };
-    /** An alias leads to the paths of all Ingresses of its host. Only `requiredProtection` needs to know. */
-    [aliasesOfHost: `aliases of ${string}`]: string;
     /** The claims to write the regular expressions of a host, by "HOST" and by "NAMESPACE HOST". */
     'regex-host': Rank;
     /** The claims to write the marker of a site, by host. */

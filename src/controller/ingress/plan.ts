@@ -15,7 +15,6 @@ import { publishServices } from '../features/zones/services.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { publishFeatures } from '../policy/from-features.js';
 import { hasLogin } from '../policy/login.js';
-import { requiresProtection } from '../features/required-protection/entries.js';
 import { keepsPrivate } from '../policy/privacy.js';
 import { mayRedirectBeforeLogin } from './backends/https-redirects.js';
 import { publishCanary } from './canary/canary.js';
@@ -92,7 +91,6 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   keepFromRoutes(instance, settings, [...namedHosts, ...aliasNames], rank);
   for (const { name, host, redirect } of aliases) {
     shared.publish('alias', name, { host, rank, redirect }, { rank, title: `alias ${name}` });
-    if (!redirect && requiresProtection(instance.extraContext)) shared.publish(`aliases of ${host}`, name, name);
   }
 
   const plan: IngressPlan = { ...rules, certificates, rank };

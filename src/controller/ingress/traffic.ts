@@ -1,5 +1,5 @@
 // Declares the hosts and routes of an Ingress, for traffic impacts and `explain --url`.
-import type { TrafficRoute } from 'rendergate';
+import type { RefusedRequests, TrafficRoute } from 'rendergate';
 import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { literalPrefix } from '../common/regex.js';
@@ -8,6 +8,7 @@ import { isChallengePath, parsePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
 import { reservesAllHosts } from '../features/host-ownership/settings.js';
 import { servesHttp3 } from '../features/http3/settings.js';
+import { entriesOf, overlapping, requiresProtection } from '../features/required-protection/entries.js';
 import { isLeftToRoutes } from '../features/shared-gateway/cells.js';
 import type { BackendRoute } from '../policy/protection.js';
 import { backendNameAt, ingressPlanOf, isStringPrefix, routeKey } from './claims.js';
@@ -37,6 +38,7 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
     if (isLeftToRoutes(instance, host)) continue;
     traffic.listener({ entryPoint, host, table: host, isSingleLabel: true, rank, hasHttp3: hasHttp3(host) });
   }
+  const listed = listedAliases(given, plan);
   for (const { name, host, redirect } of servedAliases(instance, plan)) {
     if (isLeftToRoutes(instance, name)) continue;
     const listener = {
@@ -46,7 +48,9 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
       rank,
       hasHttp3: hasHttp3(name, redirect ? name : host),
     };
-    traffic.listener(redirect ? { ...listener, table: name } : { ...listener, table: host, aliasOf: host });
+    traffic.listener(
+      redirect ? { ...listener, table: name } : { ...listener, table: host, aliasOf: host, refused: listed.get(name) },
+    );
     if (redirect) traffic.route(defaultRoute(name, `redirect:${name}`, 'metadata.annotations'));
   }
   const fields = fieldsOf(instance, plan);
@@ -72,25 +76,37 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
 export function ingressRoutesOf(instance: Reader): BackendRoute[] {
   const plan = ingressPlanOf(instance);
   if (!plan) return [];
+  const listed = listedAliases(instance, plan);
+  const aliases = (plan.aliases ?? []).filter(({ name }) => listed.has(name));
   const fallback = { backend: plan.fallback ?? 0, path: '/', exact: false };
   const defaults = defaultHosts(plan).map((host) => ({ host, routes: [fallback] }));
   return [...plan.hosts, ...(plan.challenges ?? []), ...defaults].flatMap(({ host, routes }) => {
-    const isOwn = (name: string): boolean => plan.aliases?.some((alias) => alias.name === name) === true;
-    const aliases = instance.shared.selectValues('routing', `aliases of ${host}`);
+    const own = aliases.filter((alias) => alias.host === host);
     const names = [
       { host, field: 'spec.rules' },
-      ...aliases.map((name) => ({ host: name, field: isOwn(name) ? 'metadata.annotations' : undefined })),
+      ...own.map(({ name }) => ({ host: name, field: 'metadata.annotations' })),
     ];
     return routes.flatMap(({ backend, path, exact }) =>
       names.map(({ host: name, field }) => ({
         backend: backendNameAt(plan, backend),
         host: name,
         path: exact ? `${path}/` : path,
-        named: field === undefined ? undefined : { host: name, field },
+        named: { host: name, field },
         aliasOf: host,
       })),
     );
   });
+}
+
+/**
+ * The entries of requiredProtection for each alias that has some. An alias leads to the backends of all Ingresses of its
+ * host, so its listener declares the entries, and those Ingresses do no work for it.
+ */
+function listedAliases({ extraContext }: Reader, { aliases = [] }: IngressPlan): Map<string, RefusedRequests[]> {
+  const names = requiresProtection(extraContext) ? aliases.flatMap(({ name, redirect }) => (redirect ? [] : name)) : [];
+  const entries = names.length > 0 ? entriesOf(extraContext, names) : [];
+  const byName = names.map((name) => [name, overlapping(entries, [name])] as const);
+  return new Map(byName.filter(([, own]) => own.length > 0));
 }
 
 type TlsTest = (host: string) => true | undefined;

@@ -5,7 +5,7 @@ import { includesHost, wildcardOf } from '../common/hostnames.js';
 import { type Instance, objectKey } from '../common/instance.js';
 import { reportNewDefault } from '../common/new-defaults.js';
 import { answersEverything } from '../features/fixed-responses/model.js';
-import { entriesOf, isListed, overlapTest, requiresProtection } from '../features/required-protection/entries.js';
+import { entriesOf, isListed, overlapping, requiresProtection } from '../features/required-protection/entries.js';
 import { answersAll } from './traffic.js';
 
 /** A host and a path of the object, and one backend that gets their requests. */
@@ -14,7 +14,7 @@ export interface BackendRoute {
   host: string;
   /** Every path starts with it. An exact one ends in an added "/". */
   path: string;
-  /** The object's own name for the host, and its field. Unset if another object has added the host. */
+  /** The object's own name for the host, and its field. Unset if nothing is reported. */
   named?: { host: string; field: string } | undefined;
   /** `host` is an alias of this one. */
   aliasOf?: string | undefined;
@@ -53,13 +53,13 @@ export function withProtection<B extends Backend>(
       const isAnswered = answersEverything(responses?.map((one) => ({ ...one, hosts: undefined })));
       return (upstream ?? awaitsService) && !isAnswered && !privateHosts.includes(aliasOf);
     });
-    open.push(...own);
+    for (const route of own) open.push(route);
     if (!upstream) return backend;
-    const overlaps = overlapTest(own.map(({ host }) => host));
-    const requests = entries.filter(({ host }) => overlaps(host));
-    const declared = requests.some(({ isExempt }) => !isExempt)
-      ? { cause: CAUSE, fix: FIX, requests, skipsHosts: privateHosts }
-      : undefined;
+    const requests = overlapping(
+      entries,
+      own.flatMap(({ host, aliasOf = host }) => (host === aliasOf ? host : [])),
+    );
+    const declared = { cause: CAUSE, fix: FIX, requests, skipsHosts: privateHosts };
     return { ...backend, policy: { ...policy, unprotected: { privateHosts, declared } } };
   });
   report(instance, open, entries);

@@ -85,7 +85,8 @@ function refusalOf(
   listener: ListenerRecord | undefined,
 ): Failure | undefined {
   if (backend?.refusal === undefined) return undefined;
-  const { cause, fix, requests, skipsHosts } = backend.refusal;
+  const { cause, fix, skipsHosts } = backend.refusal;
+  const requests = listener?.refused ?? backend.refusal.requests;
   const { isStream = false, scheme, access = [] } = listener ?? {};
   // A connection to a TCP port has no host.
   if (access.length > 0 || skipsHosts?.includes(route.host) || (isStream && scheme === undefined)) return undefined;

@@ -17,6 +17,8 @@ export interface ListenerRecord {
   readonly hasHttp3?: boolean;
   /** Routes see this host instead of the request's. */
   readonly aliasOf?: string;
+  /** With `aliasOf`: it replaces the `requests` of each backend's refusal. */
+  readonly refused?: Refusal['requests'];
   readonly scheme?: Scheme;
   readonly port?: number;
   readonly rank?: string;
@@ -205,6 +207,7 @@ const access: Type = [
     'hasOtherReadings?': flag,
   },
 ];
+const refused: Type = [{ host: text, 'path?': path, 'isExempt?': flag }];
 const place = {
   entryPoint: key,
   'table?': key,
@@ -220,6 +223,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     table: key,
     'isSingleLabel?': flag,
     'aliasOf?': key,
+    'refused?': refused,
     'scheme?': scheme,
     'port?': number,
     'rank?': key,
@@ -263,7 +267,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'refusal?': {
       cause: text,
       'fix?': text,
-      requests: [{ host: text, 'path?': path, 'isExempt?': flag }],
+      requests: refused,
       'skipsHosts?': [text],
     },
     'actions?': [

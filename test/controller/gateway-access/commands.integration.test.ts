@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { rendergate } from '../../cli/run-cli.js';
 import { folderOf, scratch } from '../../http3/commands.js';
-import { service } from '../../support/objects.js';
+import { ingress, ingressClass, rule, service } from '../../support/objects.js';
 import { gatewayClass, namespaceObject } from '../gateway-objects.js';
 import { edge, parent, route } from './objects.js';
 
@@ -70,4 +70,18 @@ it('the plan lists the routes that a new setting closes, and holds it', async ()
   const { code, stdout } = await rendergate(['diff', '--resources', cluster({}), '--config', required]);
   expect(stdout).toMatch(/wiki\.test\/.*requiredProtection lists the host/);
   expect([code, stdout]).toEqual([1, expect.stringContaining('accept-loss')]);
+});
+
+it('explain shows the refusal for an alias that another Ingress has added', async () => {
+  const site = (name, path, annotations) =>
+    ingress('shop', name, { rules: [rule('shop.test', ['Prefix', path, 'web'])] }, annotations);
+  const objects = [
+    ingressClass,
+    ...service('shop', 'web', 8000),
+    site('open', '/'),
+    site('alias', '/a', { ...OFFICE, 'server-alias': 'wiki.test' }),
+  ];
+  const explain = (url) => output('explain', '--url', url, '--config', required, '--resources', folderOf(objects));
+  expect(await explain('http://wiki.test/')).toContain(`403: ${REFUSAL}`);
+  expect(await explain('http://shop.test/')).toContain('forwarded to Service shop/web');
 });

@@ -249,3 +249,23 @@ it('the upgrade check names the routes that were open', async () => {
     wiki: 'Closed',
   });
 });
+
+it("an Ingress with many aliases adds no work to another namespace's Ingress of its host", () => {
+  const numbered = (length, make) => Array.from({ length }, (_, at) => make(at));
+  const aliases = numbered(1000, (at) => `alias-${at}.internal.test`).join();
+  return withStored(
+    [
+      site(
+        'shop/web',
+        'shop.test',
+        {},
+        numbered(500, (at) => `/${at}`),
+      ),
+    ],
+    async (cluster) => {
+      await cluster.admit(site('blog/web', 'shop.test', { ...OFFICE, 'server-alias': aliases }, ['/blog']));
+      await cluster.files();
+      expect(cluster.events.filter(({ reason }) => reason === 'HostUnprotected')).toEqual([]);
+    },
+  );
+});

@@ -29,8 +29,15 @@ export function entriesOf({ requiredProtection = {} }: ExtraContext, hosts = ['*
   return sortBy(all, ({ host }) => -specificityOf(host));
 }
 
+/** The entries that decide about these hosts. Empty if none of them refuses anything. */
+export function overlapping(entries: RefusedRequests[], hosts: string[]): RefusedRequests[] {
+  const overlaps = overlapTest(hosts);
+  const found = entries.filter(({ host }) => overlaps(host));
+  return found.some(({ isExempt }) => !isExempt) ? found : [];
+}
+
 /** Whether a host or a wildcard has a name in common with one of these. */
-export function overlapTest(hosts: string[]): (host: string) => boolean {
+function overlapTest(hosts: string[]): (host: string) => boolean {
   const own = new Set(hosts);
   const wildcards = [...own].filter((one) => one.startsWith('*'));
   return (host) =>

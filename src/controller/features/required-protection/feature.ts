@@ -6,8 +6,7 @@ import type { Feature } from '../feature.js';
 export interface Unprotected {
   /** The hosts of the routes on which the backend does have an access rule. */
   privateHosts: string[];
-  /** Set if its routes can get a request for a listed host. */
-  declared?: TrafficRefusal | undefined;
+  declared: TrafficRefusal;
 }
 
 declare module '../../backend/model.js' {
