@@ -71,7 +71,7 @@ export function severalInstalls(namespaces: readonly string[]): UsageError {
 export class Install {
   /** What could not be seen, and why. */
   readonly gaps = new Set<string>();
-  /** One of the gaps is a missing permission. */
+  /** One of the gaps is a missing permission, which waiting does not close. */
   isForbidden = false;
 
   constructor(
@@ -81,11 +81,12 @@ export class Install {
     readonly isInCluster = false,
   ) {}
 
-  async attempt<T>(what: string, read: () => Promise<T>): Promise<T | undefined> {
+  /** @param isRequired False if a Pod can give the same answer later, so that a user need not have the permission. */
+  async attempt<T>(what: string, read: () => Promise<T>, isRequired = true): Promise<T | undefined> {
     try {
       return await read();
     } catch (error) {
-      this.isForbidden ||= hasStatus(error, 403);
+      this.isForbidden ||= isRequired && hasStatus(error, 403);
       this.gaps.add(`cannot read ${what}: ${messageOf(error).split('\n')[0]}`);
       return undefined;
     }
@@ -134,10 +135,11 @@ export class Install {
   }
 
   publishedIndex(): Promise<OccurrenceIndex | undefined> {
-    return this.attempt('the published output', async () => {
+    const read = async (): Promise<OccurrenceIndex | undefined> => {
       const text = await this.#secret(publishedNamespace(this.namespace), PUBLISHED_NAME, 'index.json');
       return parseIndex(text.toString('utf8'));
-    });
+    };
+    return this.attempt('the published output', read, false);
   }
 
   async #record(namespace: string, name: string): Promise<unknown> {

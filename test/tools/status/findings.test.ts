@@ -126,3 +126,18 @@ it('names the request of each container of the proxies once', async () => {
     { subject: 'Pod pod-0', fix: expect.stringContaining('haproxy.resources.requests.memory to 256Mi') },
   ]);
 });
+
+it.each([
+  ['the published Secret', '/secrets/', false],
+  ['the Pods', '/pods', true],
+])('while the leader has not published, a refusal to read %s is final: %s %s', async (_, refused, isFinal) => {
+  const pod = { metadata: { name: 'one' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+  const json = async ({ path }) => {
+    if (path.includes(refused)) throw new ApiError(403, 'forbidden');
+    return { items: [pod] };
+  };
+  const install = new Install({ json, text: async () => JSON.stringify({ checks: [], facts: {} }) }, 'edge');
+  await proxyFindings(install, { name: 'one', ready: true });
+  expect([...install.gaps]).toContainEqual(expect.stringContaining('forbidden'));
+  expect(install.isForbidden).toBe(isFinal);
+});
