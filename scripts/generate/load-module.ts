@@ -16,7 +16,12 @@ export function loadModule<Exports>(name: string): Exports {
     format: 'cjs',
     write: false,
   });
+  // Only the render thread's loader knows which functions have no state, so nothing is remembered here.
+  const helpers = {
+    ...HELPERS,
+    parseOnce: (parse: (...inputs: unknown[]) => unknown, ...inputs: unknown[]) => parse(...inputs),
+  };
   const module = { exports: {} };
-  new Function('module', 'require', outputFiles[0]?.text ?? '')(module, () => HELPERS);
+  new Function('module', 'require', outputFiles[0]?.text ?? '')(module, () => helpers);
   return module.exports as Exports;
 }

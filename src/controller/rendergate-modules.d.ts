@@ -325,6 +325,14 @@ declare module 'rendergate' {
   function inspectPem(block: string, key?: string): PemReport;
   /** Milliseconds since 1970 as an RFC 3339 time in UTC. */
   function isoTime(ms: number): string;
+  /**
+   * `parse(...inputs)` as frozen JSON, computed once for the same frozen inputs, such as the `data` of a Secret. `parse` must be
+   * declared at the top level of a module. An exception is not remembered.
+   */
+  function parseOnce<Inputs extends readonly unknown[], Result>(
+    parse: (...inputs: Inputs) => Result,
+    ...inputs: Inputs
+  ): Result;
   /** The Levenshtein distance. Its cost is the product of the lengths. */
   function editDistance(left: string, right: string): number;
   /** When an Event applies, in milliseconds since 1970. `metric` exports `from`. */

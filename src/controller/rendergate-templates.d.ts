@@ -76,6 +76,7 @@ declare const inspectPem: typeof import('rendergate').inspectPem;
 declare const parseCertificate: typeof import('rendergate').parseCertificate;
 declare const chainExpiry: typeof import('rendergate').chainExpiry;
 declare const parsePublicKey: typeof import('rendergate').parsePublicKey;
+declare const parseOnce: typeof import('rendergate').parseOnce;
 declare const editDistance: typeof import('rendergate').editDistance;
 declare const isoTime: typeof import('rendergate').isoTime;
 declare const base64Decode: typeof import('rendergate').base64Decode;

@@ -9,6 +9,7 @@ import { writeYaml } from '../util/yaml.js';
 import { type CertificateInfo, parseCertificate } from '../x509/certificate.js';
 import { type ChainExpiry, chainExpiry } from '../x509/chain.js';
 import { type FailOptions, FieldFault, shown, TemplateFault } from './faults.js';
+import { parseOnce } from './modules/parse-once.js';
 
 const decodeBase64 = cachedRecently((text) => Buffer.from(text, 'base64').toString('utf8'));
 
@@ -26,6 +27,7 @@ export const HELPERS = {
   inspectPem: (block: string, key?: string): PemReport => inspectPem(String(block), String(key ?? '')),
   isoTime: (ms: number): string => new Date(Number(ms)).toISOString().replace('.000Z', 'Z'),
   editDistance: (left: string, right: string): number => distance(String(left), String(right)),
+  parseOnce,
   sortBy,
   unique: (values: readonly unknown[]): unknown[] => [...new Set(values)],
   isIp: (text: unknown): boolean => typeof text === 'string' && isIP(text) !== 0,

@@ -1,6 +1,6 @@
 /** Sets an entry and makes it the newest. If the map then has more than `maxSize` entries, drops the oldest. */
-export function setLast<Value>(map: Map<string, Value>, key: string, value: Value, maxSize = Infinity): void {
+export function setLast<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, maxSize = Infinity): void {
   map.delete(key);
   map.set(key, value);
-  if (map.size > maxSize) map.delete(map.keys().next().value ?? key);
+  if (map.size > maxSize) map.delete(map.keys().next().value as Key);
 }

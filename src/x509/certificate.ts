@@ -10,7 +10,7 @@ export interface CertificateInfo {
   /** Milliseconds since 1970. */
   readonly notBefore: number;
   readonly notAfter: number;
-  /** The DNS names among the subject alternative names, in lower case. Without any, the common names. */
+  /** The DNS names among the subject alternative names, in lower case and each once. Without any, the common names. */
   readonly names: readonly string[];
   /** Whether the private key in the text belongs to the certificate. Absent if the text has no key. */
   readonly keyMatches?: boolean;
@@ -30,7 +30,7 @@ function describe(pem: string): CertificateInfo | undefined {
     const dnsNames = subjectAltName.match(/(?<=(?:^|, )DNS:)[^,]+/g) ?? [];
     const keyType = publicKey.asymmetricKeyType ?? 'unknown';
     const found = dnsNames.length > 0 ? dnsNames : (subject.match(/(?<=^CN=).+/gm) ?? []);
-    const names = Object.freeze(found.map((name) => name.toLowerCase()));
+    const names = Object.freeze([...new Set(found.map((name) => name.toLowerCase()))]);
     const info = { names, keyType, subject, issuer, isCa: ca, notBefore, notAfter };
     return Object.freeze(pem.includes('PRIVATE KEY-----') ? { ...info, keyMatches: hasKey(certificate, pem) } : info);
   } catch {

@@ -4,8 +4,7 @@ import { isName, parseList, quote } from '../common/fields.js';
 import type { ObjectReference } from '../common/gateway-api.js';
 import type { Optional } from '../common/kubernetes.js';
 import type { Problem } from '../gateway/types.js';
-import { type FileSource, readCaBundle, SYSTEM_CA } from '../tls/secret-files.js';
-import { chainProblem, withTrustAnchors } from '../tls/trust-anchors.js';
+import { type FileContent, type FileSource, joinCas, readCaBundle, SYSTEM_CA } from '../tls/secret-files.js';
 import type { PolicyInstance } from './types.js';
 
 const FIELD = 'spec.validation.caCertificateRefs';
@@ -32,20 +31,25 @@ export function readTrustedCas(instance: PolicyInstance): TrustedCas {
     fail('spec.validation.wellKnownCACertificates', 'is not supported', { fix: 'use System, or caCertificateRefs' });
   }
   const unresolved = results.filter((result) => 'reason' in result);
-  const bundles = results.filter((result) => 'pem' in result);
+  const bundles = results.filter((result): result is FileContent => 'pem' in result);
   if (bundles.length === 0) return { unresolved };
   // Named by its sources, so that policies share the file and a new CA changes no route.
-  const name = `${sha256(toJson(bundles.map(({ source }) => source)))}.pem`;
-  const pem = bundles.map((bundle) => bundle.pem).join('');
-  const file = { name, pem: withTrustAnchors(pem), source: bundles.at(-1)?.source };
-  return { path: `backend-cas/${name}`, file, unresolved, warning: chainProblem(pem, 'servers') };
+  const sources = bundles.map(({ source }) => ({
+    alias: source?.alias,
+    namespace: source?.namespace,
+    name: source?.name,
+  }));
+  const name = `${sha256(toJson(sources))}.pem`;
+  const { pem, warning } = joinCas('servers', bundles);
+  const file = { name, pem, source: bundles.at(-1)?.source };
+  return { path: `backend-cas/${name}`, file, unresolved, warning };
 }
 
 function readCa(
   { resources, renderSubject: { namespace } }: PolicyInstance,
   ref: Optional<ObjectReference>,
   field: string,
-): { pem: string; source: FileSource | undefined } | Problem {
+): FileContent | Problem {
   const { kind, name } = ref ?? {};
   const group = ref?.group ?? '';
   if (group !== '' || (kind !== 'ConfigMap' && kind !== 'Secret')) {
@@ -55,11 +59,7 @@ function readCa(
   }
   const reason = 'InvalidCACertificateRef';
   if (!isName(name)) return { reason, message: `${field}: has no valid name; name a ${kind}`, field };
-  const {
-    pem,
-    source,
-    problem,
-    fix = 'store the CA in its key ca.crt',
-  } = readCaBundle(resources, { kind, namespace, name });
-  return pem ? { pem, source } : { reason, message: `${field}: ${kind} ${name} ${problem}; ${fix}` };
+  const bundle = readCaBundle(resources, { kind, namespace, name });
+  const { pem, problem, fix = 'store the CA in its key ca.crt' } = bundle;
+  return pem ? bundle : { reason, message: `${field}: ${kind} ${name} ${problem}; ${fix}` };
 }

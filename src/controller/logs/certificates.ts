@@ -1,4 +1,3 @@
-import { unique } from 'rendergate';
 import { type Instance, objectKey } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { leafOf } from '../tls/secret.js';
@@ -16,6 +15,6 @@ export function expiryEntries(
   const isUsed = secret === extraContext.defaultCertificate || shared.select('routing', 'secret', secret);
   const leaf = isUsed ? leafOf(item.data) : undefined;
   if (!leaf) return [];
-  const hosts = unique(leaf.names.filter((name) => HOST.test(name))).slice(0, MAX_HOSTS);
+  const hosts = leaf.names.filter((name) => HOST.test(name)).slice(0, MAX_HOSTS);
   return (hosts.length > 0 ? hosts : ['_']).map((host) => [`/expiry/${secret}/${host}`, leaf.notAfter / 1000]);
 }

@@ -1,5 +1,5 @@
 // Which of several certificates serves a host (docs/reference/tls.md#which-certificate-a-host-gets).
-import { type CertificateInfo, type Clock, sortBy } from 'rendergate';
+import { type CertificateInfo, type Clock, parseOnce, sortBy } from 'rendergate';
 import type { Rank } from '../common/cells.js';
 import { wildcardOf } from '../common/hostnames.js';
 
@@ -8,6 +8,8 @@ export const CLOCK_SKEW_MS = 60_000;
 
 /** The names count toward the size limit of the object that uses the certificate. */
 const MAX_DECLARED_NAMES = 100;
+/** A certificate with more names gets an index, which all its users share. */
+const MAX_SEARCHED_NAMES = 100;
 
 export interface Candidate {
   /** "namespace/name" */
@@ -15,7 +17,7 @@ export interface Candidate {
   /** Whether the author listed the hosts for this certificate. */
   isExplicit: boolean;
   /** The names in the certificate. */
-  names: Set<string>;
+  names: readonly string[];
   /** Undefined if the certificate cannot be read. */
   keyType: string | undefined;
   /** Whether it is within its validity period. */
@@ -32,11 +34,19 @@ export type Fit = (typeof FIT)[keyof typeof FIT];
 export function candidateOf(clock: Clock | undefined, secret: string, leaf: CertificateInfo | undefined): Candidate {
   const validFrom = leaf && clock && !clock.hasPassed(leaf.notBefore - CLOCK_SKEW_MS) ? leaf.notBefore : undefined;
   const isCurrent = !leaf || !clock || (validFrom === undefined && !clock.hasPassed(leaf.notAfter));
-  return { secret, isExplicit: true, names: new Set(leaf?.names), keyType: leaf?.keyType, isCurrent, validFrom };
+  return { secret, isExplicit: true, names: leaf?.names ?? [], keyType: leaf?.keyType, isCurrent, validFrom };
 }
 
 export function covers({ names }: Candidate, host: string): boolean {
-  return names.has(host) || names.has(wildcardOf(host));
+  return hasName(names, host) || hasName(names, wildcardOf(host));
+}
+
+function hasName(names: readonly string[], name: string): boolean {
+  return names.length <= MAX_SEARCHED_NAMES ? names.includes(name) : Object.hasOwn(parseOnce(indexOf, names), name);
+}
+
+function indexOf(names: readonly string[]): Record<string, boolean> {
+  return Object.fromEntries(names.map((name) => [name, true]));
 }
 
 export function fitOf(candidate: Candidate, host: string): Fit {
@@ -46,7 +56,7 @@ export function fitOf(candidate: Candidate, host: string): Fit {
 
 /** A command has put it in place of a certificate that it does not have. src/config/shipped-contract.ts has the name too. */
 export function isStandIn({ names }: Candidate): boolean {
-  return names.has('assumed.invalid');
+  return hasName(names, 'assumed.invalid');
 }
 
 /** Nothing replaces such a certificate. An unreadable one must reach the checker, or a damaged renewal would be admitted. */
@@ -67,7 +77,7 @@ export function defectsOf(candidate: Candidate | undefined, host: string): Defec
   const { isCurrent, validFrom } = candidate;
   const period = isCurrent ? {} : { outOfDate: validFrom === undefined ? {} : { validFrom } };
   if (covers(candidate, host)) return period;
-  const names = host.startsWith('*') ? [...candidate.names].filter((name) => name.endsWith(host.slice(1))) : [];
+  const names = host.startsWith('*') ? candidate.names.filter((name) => name.endsWith(host.slice(1))) : [];
   return names.length <= MAX_DECLARED_NAMES ? { names, ...period } : period;
 }
 
@@ -76,7 +86,7 @@ export function chooseCertificates<T extends Candidate>(host: string, candidates
   const best = Math.min(...candidates.map((candidate) => fitOf(candidate, host)));
   const fitting = preferExplicit(candidates.filter((candidate) => fitOf(candidate, host) === best));
   if (best === FIT.otherNames) return fitting.slice(0, 1);
-  const exactFirst = sortBy(fitting, ({ names }) => (names.has(host) ? 0 : 1));
+  const exactFirst = sortBy(fitting, ({ names }) => (hasName(names, host) ? 0 : 1));
   return exactFirst.filter((one) => one === exactFirst.find(({ keyType }) => keyType === one.keyType));
 }
 

@@ -4,7 +4,7 @@ import type { Secret } from '../common/kubernetes.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { candidateOf, CLOCK_SKEW_MS, defectsOf } from './certificate-choice.js';
 import {
-  bundleFault,
+  bundleOf,
   chainDefect,
   hasUnorderedIntermediates,
   isPlaceholder,
@@ -58,9 +58,9 @@ function denyBadRenewal(instance: Omit<Instance<Secret>, 'resources'>): void {
   const problem = instance.shared.select('routing', 'unusable-secret', secret);
   if (!problem) return;
   const { data } = instance.item;
-  const fault = bundleFault(data, securityLevel(instance.extraContext));
+  const { fault } = bundleOf(data, securityLevel(instance.extraContext));
   const { field = 'data', reason = problem, expected, fix = RECREATE } = fault ?? {};
-  const updatesOnly = !fault || bundleFault(data, 0) !== undefined;
+  const updatesOnly = !fault || bundleOf(data, 0).fault !== undefined;
   const deny = {
     field,
     reason,

@@ -1,9 +1,18 @@
 // secrets/: the CA bundles and client certificates that objects refer to. Messages must never include Secret data.
-import { base64Decode, type Fault, identifier, inspectPem, sha256 } from 'rendergate';
+import { base64Decode, identifier, inspectPem, parseOnce, sha256 } from 'rendergate';
 import { type Instance, objectKey, type Resources } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { blocking, denialOptions } from '../common/prerequisites.js';
-import { chainDefect, pemBundle, problemOf, RECREATE, secretProblem } from './secret.js';
+import {
+  bundleOf,
+  chainDefect,
+  type Leaf,
+  leafOf,
+  MAX_PEM_BLOCKS,
+  problemOf,
+  RECREATE,
+  secretProblem,
+} from './secret.js';
 import { securityLevel } from './security-level.js';
 import { chainProblem, withTrustAnchors } from './trust-anchors.js';
 
@@ -24,9 +33,11 @@ export interface FileSource {
   name: string;
 }
 
-interface FileContent {
+export interface FileContent {
   pem?: string;
   source?: FileSource;
+  /** Of a client certificate. */
+  leaf?: Leaf | undefined;
   /** Continues "Secret NAME ...". */
   problem?: string;
   /** Set if the content is damaged, not merely absent. */
@@ -55,10 +66,9 @@ export function publishCaFile(
   namespace = instance.renderSubject.namespace,
   peers: 'clients' | 'servers' = 'clients',
 ): SecretFile {
-  const { pem = '', ...content } = readCaBundle(instance.resources, { kind: 'Secret', namespace, name });
-  const trusted = peers === 'servers' ? withTrustAnchors(pem) : pem;
-  const warning = chainProblem(pem, peers);
-  const file = publish(instance, trusted === pem ? 'ca' : 'anchors', { ...content, pem: trusted });
+  const content = readCaBundle(instance.resources, { kind: 'Secret', namespace, name });
+  const { pem, hasAnchors, warning } = joinCas(peers, [content]);
+  const file = publish(instance, hasAnchors ? 'anchors' : 'ca', { ...content, pem });
   return warning ? { ...file, warning } : file;
 }
 
@@ -70,7 +80,11 @@ export function publishCrlFile(
 ): SecretFile {
   const found = findSecret(instance.resources, namespace, name);
   if (!found?.data['ca.crl']) return {};
-  return publish(instance, 'crl', readBundle(base64Decode(found.data['ca.crl']), 'ca.crl', found.source));
+  return publish(instance, 'crl', { ...parseOnce(parseCrls, found.data), source: found.source });
+}
+
+function parseCrls(data: FoundData['data']): FileContent {
+  return readBundle(base64Decode(data['ca.crl'] ?? ''), 'ca.crl');
 }
 
 /** Like publishCaFile, for tls.crt and tls.key. A Secret with neither gives no path and no problem. */
@@ -84,7 +98,7 @@ export function publishClientFile(instance: Instance, name: string): SecretFile 
  */
 export function publishServerFile(instance: Instance, name: string, data: Secret['data']): SecretFile {
   const level = securityLevel(instance.extraContext);
-  const problem = secretProblem(data, level) ?? chainDefect(data, level)?.reason;
+  const problem = secretProblem(data, level) ?? parseOnce(chainDefect, data, level)?.reason;
   return problem ? { problem } : publishClientFile(instance, name);
 }
 
@@ -93,20 +107,40 @@ export function readCaBundle(
   resources: Resources,
   { kind, namespace, name }: { kind: string; namespace: string; name: string },
 ): FileContent {
-  const isSecret = kind === 'Secret';
-  const found = isSecret
-    ? findSecret(resources, namespace, name)
-    : find(resources, { alias: 'referencedConfigMaps', namespace, name });
+  const found =
+    kind === 'Secret'
+      ? findSecret(resources, namespace, name)
+      : find(resources, { alias: 'referencedConfigMaps', namespace, name });
   if (!found) return { problem: SECRET_MISSING };
-  const value = found.data['ca.crt'];
-  if (typeof value !== 'string' || value === '') return { problem: CA_MISSING };
-  if (!isSecret) return readBundle(value, 'ca.crt', found.source);
-  return readBundle(/^[A-Za-z0-9+/=\s]*$/.test(value) ? base64Decode(value) : '', 'ca.crt', found.source);
+  return parseOnce(parseCas, found.data, found.source.alias, namespace, name);
 }
 
-/** Publishes CA certificates under the hash of their text, and returns the path. */
-export function publishCaBundle(instance: Instance, pem: string, source?: FileSource): string {
-  return publishFile(instance, `${sha256(pem)}.ca.pem`, pem, source);
+function parseCas(data: FoundData['data'], alias: string, namespace: string, name: string): FileContent {
+  const value = data['ca.crt'];
+  if (typeof value !== 'string' || value === '') return { problem: CA_MISSING };
+  const decoded = () => (/^[A-Za-z0-9+/=\s]*$/.test(value) ? base64Decode(value) : '');
+  const content = readBundle(alias === 'referencedConfigMaps' ? value : decoded(), 'ca.crt');
+  return content.pem ? { ...content, source: { alias, namespace, name } } : content;
+}
+
+export interface JoinedCas {
+  pem: string;
+  digest: string;
+  /** Whether a CA has got trust settings. */
+  hasAnchors: boolean;
+  /** Continues "Secret NAME ...". */
+  warning?: string | undefined;
+}
+
+/** One file that verifies these peers. Objects share the work if they pass the results of readCaBundle as they are. */
+export function joinCas(peers: 'clients' | 'servers', bundles: FileContent[]): JoinedCas {
+  return parseOnce(joinBundles, peers, ...bundles);
+}
+
+function joinBundles(peers: 'clients' | 'servers', ...bundles: FileContent[]): JoinedCas {
+  const joined = bundles.map((bundle) => bundle.pem ?? '').join('');
+  const pem = peers === 'servers' ? withTrustAnchors(joined) : joined;
+  return { pem, digest: sha256(pem), hasAnchors: pem !== joined, warning: chainProblem(joined, peers) };
 }
 
 /**
@@ -134,24 +168,23 @@ export function readClientCertificate(
   const found = findSecret(resources, namespace, name);
   if (!found) return { problem: SECRET_MISSING };
   if (!found.data['tls.crt'] && !found.data['tls.key']) return {};
-  try {
-    return { pem: pemBundle(found.data, securityLevel(extraContext)), source: found.source };
-  } catch (error) {
-    const fault = error as Fault;
-    const problem = problemOf(fault);
-    // Some issuers store the key first.
-    return found.data['tls.crt'] ? { problem, fix: fault.fix ?? RECREATE } : { problem };
-  }
+  const { pem = '', fault } = bundleOf(found.data, securityLevel(extraContext));
+  if (!fault) return { pem, source: found.source, leaf: leafOf(found.data) };
+  const problem = problemOf(fault);
+  // Some issuers store the key first.
+  return found.data['tls.crt'] ? { problem, fix: fault.fix ?? RECREATE } : { problem };
 }
 
 /** Keeps only the PEM blocks. OpenSSL refuses the whole file for one damaged block. */
-function readBundle(text: string, key: keyof typeof BUNDLES, source: FileSource): FileContent {
+function readBundle(text: string, key: keyof typeof BUNDLES): FileContent {
   const { label, title, command } = BUNDLES[key];
   const blocks = text.match(new RegExp(`-----BEGIN ${label}-----[A-Za-z0-9+/= \\t\\r\\n]+-----END ${label}-----`, 'g'));
   if (!blocks) return { problem: `has no PEM ${title} in ${key}` };
+  if (blocks.length > MAX_PEM_BLOCKS)
+    return { problem: `has more than ${MAX_PEM_BLOCKS} ${title}s in ${key}`, fix: 'remove those that no peer needs' };
   const statuses = blocks.map((block) => inspectPem(block).status);
   const invalid = statuses.findIndex((status) => status === 'invalid' || status === 'unreadable');
-  if (invalid === -1 && statuses.includes('valid')) return { pem: `${blocks.join('\n')}\n`, source };
+  if (invalid === -1 && statuses.includes('valid')) return { pem: `${blocks.join('\n')}\n` };
   const position = blocks.length > 1 && invalid !== -1 ? ` (number ${invalid + 1})` : '';
   return {
     problem: `has an invalid ${title}${position} in ${key}`,

@@ -7,6 +7,7 @@ import {
   type Fault,
   inspectPem,
   parseCertificate,
+  parseOnce,
 } from 'rendergate';
 import type { Secret } from '../common/kubernetes.js';
 import { weakKey, weakSignature } from './security-level.js';
@@ -21,12 +22,18 @@ export const RECREATE = 'create the Secret from PEM files: kubectl create secret
 // A larger key makes every handshake slow.
 const MAX_KEY_LENGTH = 5000;
 const MAX_PARSED_CHAIN = 10;
+/** For one key of a Secret or ConfigMap. Each block is parsed on the render thread. The public CAs are about 150. */
+export const MAX_PEM_BLOCKS = 1000;
 /** The identifier id-ad-caIssuers in DER. It precedes the URL of a certificate's issuer. */
 const CA_ISSUERS = '\x06\x08\x2b\x06\x01\x05\x05\x07\x30\x02';
 
 /** Whether the certificate is yet to be issued. Some issuers store the key first. */
 export function isPlaceholder(data: SecretData): boolean {
-  return !data?.['tls.crt'] && certificatesOf(data).length === 0;
+  return !data?.['tls.crt'] && !parseOnce(hasCertificates, data);
+}
+
+function hasCertificates(data: SecretData): boolean {
+  return certificatesOf(data).length > 0;
 }
 
 /** A certificate as clients judge it: `notAfter` is the first expiry among the certificates of its chain that they need. */
@@ -37,6 +44,10 @@ export interface Leaf extends CertificateInfo {
 
 /** The server certificate, or undefined if it is invalid. pemBundle then reports the fault on the Secret. */
 export function leafOf(data: SecretData): Leaf | undefined {
+  return parseOnce(parseLeaf, data);
+}
+
+function parseLeaf(data: SecretData): Leaf | undefined {
   const certificates = certificatesOf(data);
   const leaf = parseCertificate(certificates[0] ?? '');
   if (!leaf || certificates.length === 1) return leaf;
@@ -105,25 +116,31 @@ export function pemBundle(data: SecretData, level?: number): string {
   return certificates.join('') + key;
 }
 
-/** The fault that pemBundle would throw. For callers that report it instead of failing. */
-export function bundleFault(data: SecretData, level: number): Fault | undefined {
+export type BundleFault = Pick<Fault, 'field' | 'reason' | 'expected' | 'fix'>;
+
+/** What pemBundle returns or throws. For the objects that name a Secret: they share the work, and report a fault instead of failing. */
+export function bundleOf(data: SecretData, level: number): { pem?: string; fault?: BundleFault } {
+  return parseOnce(parseBundle, data, level);
+}
+
+function parseBundle(data: SecretData, level: number): { pem?: string; fault?: BundleFault } {
   try {
-    pemBundle(data, level);
-    return undefined;
-  } catch (fault) {
-    return fault as Fault;
+    return { pem: pemBundle(data, level) };
+  } catch (error) {
+    const { field, reason, expected, fix } = error as Required<Fault>;
+    return { fault: { field, reason, expected, fix } };
   }
 }
 
 /** Why the Secret cannot be served, as the end of "Secret NAME ...". */
 export function secretProblem(data: SecretData, level = 0): string | undefined {
   if (isPlaceholder(data)) return 'has no certificate yet';
-  const fault = bundleFault(data, level);
+  const { fault } = bundleOf(data, level);
   if (fault) return problemOf(fault);
   return leafOf(data) ? undefined : 'has a certificate that is not valid X.509';
 }
 
-export function problemOf({ field = '', reason }: Fault): string {
+export function problemOf({ field = '', reason }: BundleFault): string {
   return `has an unusable ${field.includes('tls.key') ? 'tls.key' : 'tls.crt'}: it ${reason}`;
 }
 
@@ -190,11 +207,11 @@ function certificatesOf(data: SecretData): string[] {
     .map(({ pem }) => pem);
 }
 
-/** `pem` is empty for a block without an end. */
+/** `pem` is empty for a block without an end. The list ends one block after the limit. */
 function blocksOf(encoded: unknown): { label: string; pem: string }[] {
   if (typeof encoded !== 'string') return [];
   // OpenSSL splits long lines every 254 characters, so a block can also start in the middle of a line.
-  const [, ...parts] = base64Decode(encoded).split('-----BEGIN ');
+  const [, ...parts] = base64Decode(encoded).split('-----BEGIN ', MAX_PEM_BLOCKS + 2);
   return parts.map((part) => {
     const label = part.split('-----', 1)[0] ?? '';
     const footer = `-----END ${label}-----`;
@@ -207,6 +224,8 @@ function validBlocks(data: SecretData, key: keyof typeof EXPECTED): { label: str
   const encoded = data?.[key] ?? '';
   if (typeof encoded !== 'string' || !/^[A-Za-z0-9+/=\s]*$/.test(encoded)) reject(key, 'is not valid base64');
   const blocks = blocksOf(encoded);
+  if (blocks.length > MAX_PEM_BLOCKS)
+    reject(key, `has more than ${MAX_PEM_BLOCKS} PEM blocks`, 'keep only the certificate, its issuers and the key');
   // Custom key exchange parameters can cost seconds per handshake, which delays every site.
   if (!blocks.every(({ label }) => /^[A-Z0-9 ]{0,20}(CERTIFICATE|PRIVATE KEY|EC PARAMETERS)$/.test(label))) {
     reject(key, 'contains a PEM block that is not a certificate or a private key', 'remove the block');

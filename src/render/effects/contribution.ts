@@ -40,6 +40,11 @@ export class Contribution {
     return this.comparedText ?? JSON.stringify(this.value);
   }
 
+  /** The text that can name backends. Plain JSON cannot, and may be a large file that many objects publish. */
+  get textWithNames(): string {
+    return this.comparedText ?? '';
+  }
+
   hasSameValue(other: Contribution): boolean {
     const isPlain = this.comparedText === undefined && other.comparedText === undefined;
     return isPlain ? sameJson(this.value, other.value) : this.text === other.text;

@@ -106,7 +106,7 @@ export function writtenBy(result: InstanceResult | undefined): string {
 
 /** The backends that the instance declares, or refers to through the result of `backend()`. */
 export function backendsOf({ text, uniques, publications, declared }: InstanceResult): readonly string[] {
-  const texts = [text, ...[...uniques, ...publications].map((made) => made.text)];
+  const texts = [text, ...[...uniques, ...publications].map((made) => made.textWithNames)];
   const named = texts.flatMap(referencesIn).map(({ name }) => name);
   return [...named, ...(declared?.backends ?? []).map(({ key }) => key)];
 }

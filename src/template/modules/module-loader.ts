@@ -4,6 +4,7 @@ import { type CompiledTemplate, type CompiledTemplates, innermostUrl, sourceUrl 
 import { shown, TemplateFault } from '../faults.js';
 import { HELPERS } from '../helpers.js';
 import type { TemplateKind } from '../interpolate.js';
+import { markStateless } from './parse-once.js';
 
 /** Exports of the built-in module. None reads an input, so a module sees only what its caller passes. */
 export const BUILTIN_EXPORTS: readonly string[] = [...Object.keys(HELPERS), 'text', 'lines', 'fmt', 'rawLines'];
@@ -97,6 +98,7 @@ function replacedName(module: string): string {
 function freezeConstant(value: unknown): unknown {
   if (Object.isFrozen(value)) return value;
   Object.freeze(value);
+  if (typeof value === 'function') markStateless(value);
   for (const property of Object.values(Object.getOwnPropertyDescriptors(value))) freezeConstant(property.value);
   return value;
 }

@@ -27,6 +27,8 @@ const MAX_BCRYPT_COST = 32;
 const MAX_CHEAP_TOTAL = 200;
 export const MAX_COSTLY_TOTAL = 32 * MAX_BCRYPT_COST;
 const MAX_USERS = 2000;
+/** One more than the limit shows that there are too many. The rest is not parsed. */
+const MAX_ENTRIES = MAX_USERS + 1;
 
 /**
  * @param format `auth-file` or `auth-map`.
@@ -109,16 +111,20 @@ export function usersMap(users: User[]): string {
 function fileEntries(encoded: unknown): Entry[] {
   return decode(encoded)
     .split('\n')
+    .values()
     .flatMap((line, i) => {
       if (/^\s*(#|$)/.test(line)) return [];
-      const [name = '', hash = ''] = line.trim().split(':');
+      const [name = '', hash = ''] = line.trim().split(':', 2);
       return [{ name, hash, place: `line ${i + 1}` }];
-    });
+    })
+    .take(MAX_ENTRIES)
+    .toArray();
 }
 
 function mapEntries(data: Record<string, unknown>): Entry[] {
   return Object.keys(data)
     .sort()
+    .slice(0, MAX_ENTRIES)
     .map((name, i) => ({ name, hash: decode(data[name]).trim(), place: `key ${i + 1}` }));
 }
 

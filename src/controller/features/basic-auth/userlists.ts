@@ -1,8 +1,9 @@
 // Basic authentication of an Ingress or a route. HAProxy computes a hash for every user of every userlist when it loads.
 // So the objects that name one Secret share a userlist, which the oldest writes, and a namespace has a budget.
-import { identifier, sha256, sortBy } from 'rendergate';
+import { identifier, parseOnce, sha256, sortBy } from 'rendergate';
 import { planningOf, type Rank } from '../../common/cells.js';
 import { type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import type { Secret } from '../../common/kubernetes.js';
 import { requireScript } from '../../common/lua.js';
 import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
 import { fieldOfRow } from '../../values/annotation.js';
@@ -41,7 +42,23 @@ function sourceOf({ renderSubject: { namespace } }: Instance, settings: Settings
   };
 }
 
-function readUserlist(instance: Instance, { secret, format }: UsersSource): (Userlist & Users) | UsersProblem {
+/** A userlist with all that its users derive from it. */
+interface ParsedUserlist extends Userlist, Users {
+  map: string;
+  cost: number;
+}
+
+/** @param id The `identifier` of the Secret. */
+function parseUsers(data: Secret['data'], id: string, format: string, hasLua: boolean) {
+  const read = readUsers(data ?? {}, format, hasLua);
+  if ('problem' in read) return read;
+  const map = usersMap(read.users);
+  // A changed map must get a new name. Updated at run time, it would cache the verdicts of the old userlist as its own.
+  const fileName = `${id.slice(0, 200)}.${sha256(id + map).slice(0, 8)}.users.map`;
+  return { ...read, map, fileName, cost: costlyTotal(read.users) };
+}
+
+function readUserlist(instance: Instance, { secret, format }: UsersSource): ParsedUserlist | UsersProblem {
   const { resources, extraContext } = instance;
   const { namespace } = instance.renderSubject;
   if (!secret) return { reason: 'needs the annotation auth-secret', fix: 'add auth-secret, or remove auth-type' };
@@ -50,16 +67,15 @@ function readUserlist(instance: Instance, { secret, format }: UsersSource): (Use
   const found = resources.secrets.find(namespace, secret) ?? resources.referencedSecrets.find(namespace, secret);
   if (!found) return { reason: `Secret ${secret} of auth-secret is missing`, fix: 'create it', isMissing: true };
   const hasLua = extraContext.lua === true;
-  const read = readUsers(found.data ?? {}, format, hasLua);
+  const id = identifier(namespace, secret);
+  const read = parseOnce(parseUsers, found.data, id, format, hasLua);
   if ('problem' in read) {
     const prerequisite = read.isEmpty ? MISSING : blocking('update the Secret', 'refer to it');
     return { reason: `Secret ${secret} ${read.problem}`, fix: read.fix, prerequisite };
   }
   const { group, directory } = planningOf(instance);
-  const id = identifier(namespace, secret);
-  // A changed map must get a new name. Updated at run time, it would cache the verdicts of the old userlist as its own.
-  const file = `${directory}${id.slice(0, 200)}.${sha256(id + usersMap(read.users)).slice(0, 8)}.users.map`;
-  return { name: `${id}:${format}:${group}`, namespace, ...read, file: hasLua ? file : undefined };
+  const { fileName, ...parsed } = read;
+  return { name: `${id}:${format}:${group}`, namespace, ...parsed, file: hasLua ? directory + fileName : undefined };
 }
 
 /** For the planning components. Reports a Secret that cannot be used, and returns it as `problem`. */
@@ -82,9 +98,10 @@ export function checkUsers(
   return { problem: { field, message: `${reason}, so requests get a 403; ${fix}` } };
 }
 
-function reportSkipped(instance: Instance, { secret }: UsersSource, { skipped: [first, ...others] }: Users): void {
+function reportSkipped(instance: Instance, { secret }: UsersSource, { skipped }: Users): void {
+  const [first] = skipped;
   if (!first) return;
-  const who = others.length === 0 ? 'that user gets' : `that user and ${others.length} more get`;
+  const who = skipped.length === 1 ? 'that user gets' : `that user and ${skipped.length - 1} more get`;
   warn(instance, 'AuthUserSkipped', `Secret ${secret} ${first.problem}, so ${who} a 401; ${first.fix}`);
 }
 
@@ -93,18 +110,17 @@ export function claimUserlist(instance: Instance, source: UsersSource, rank: Ran
   const userlist = readUserlist(instance, source);
   if ('reason' in userlist) return;
   const { shared } = instance;
-  const { name, namespace, users, file } = userlist;
-  const cost = costlyTotal(users);
+  const { name, namespace, cost, map, file } = userlist;
   shared.publish('userlist', name, rank, { rank, title: null });
   if (cost > 0) shared.publish(`costly userlists of ${namespace}`, name, { name, cost, rank }, { rank, title: null });
   if (!file) return;
-  shared.publish('secret-file', file.slice(file.indexOf('/') + 1), usersMap(users));
+  shared.publish('secret-file', file.slice(file.indexOf('/') + 1), map);
   requireScript(shared, 'basic-auth.lua');
 }
 
 /** The oldest claims get the budget. */
-function isWithinBudget(instance: Instance, { name, namespace, users }: Userlist): boolean {
-  if (costlyTotal(users) === 0) return true;
+function isWithinBudget(instance: Instance, { name, namespace, cost }: ParsedUserlist): boolean {
+  if (cost === 0) return true;
   const claims = instance.shared.selectValues(planningOf(instance).group, `costly userlists of ${namespace}`);
   let left = MAX_COSTLY_TOTAL;
   for (const claim of sortBy(claims, ({ rank }) => rank)) {

@@ -12,7 +12,7 @@ export function decodeFile(base64: string): string {
 
 /** The first `max` public keys and certificates, as OpenSSL would write them. The rest of a certificate's chain is left out. */
 export function pemBlocksOf(text: string, max: number): string[] {
-  const blocks = [...text.matchAll(new RegExp(PEM_BLOCK, 'g'))].slice(0, max).map(([, label = '', body = '']) => {
+  const blocks = [...text.matchAll(new RegExp(PEM_BLOCK, 'g')).take(max)].map(([, label = '', body = '']) => {
     const lines = body.replace(/\s/g, '').match(/.{1,64}/g) ?? [];
     return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----`, ''].join('\n');
   });

@@ -1,6 +1,7 @@
 // Reads public keys. As RFC 8725 requires, each key has one algorithm, and a token cannot choose another.
 import { parsePublicKey, type PublicKeyInfo, toJson } from 'rendergate';
 import { isList, isMapping, quote } from '../../common/fields.js';
+import type { Secret } from '../../common/kubernetes.js';
 import { parseJson } from './json.js';
 import { decodeFile, pemBlocksOf } from './key-files.js';
 import type { Key } from './model.js';
@@ -56,10 +57,15 @@ export function readJwks(text: string): KeySet {
 }
 
 /**
+ * `skipped` has the causes for the PEM keys that are left out while the others are used.
  * @param data The data of a Secret. Causes must not quote it.
- * @param onSkip Gets the cause for a PEM key that is left out while the others are used.
  */
-export function readSecretKeys(data: Record<string, unknown>, onSkip: (cause: string) => void): KeySet {
+export function readSecretKeys(data: Secret['data']): { keys: KeySet; skipped: string[] } {
+  const skipped: string[] = [];
+  return { keys: keysIn(data ?? {}, (cause) => skipped.push(cause)), skipped };
+}
+
+function keysIn(data: Record<string, unknown>, onSkip: (cause: string) => void): KeySet {
   const textOf = (name: string): string => decodeFile(String(data[name]));
   if (data[JWKS_KEY]) return readJwks(textOf(JWKS_KEY));
   const names = Object.keys(data).filter((name) => /\.(pem|pub|crt)$/.test(name) && name !== 'ca.crt');

@@ -1,5 +1,5 @@
 // extraContext.jwtProviders. Only the operator's settings and the providers' own documents decide which URLs are fetched.
-import { type HttpAccessor, sortBy } from 'rendergate';
+import { type HttpAccessor, parseOnce, sortBy } from 'rendergate';
 import { isMapping, quote } from '../../common/fields.js';
 import { type ExtraContext, invalidSetting } from '../../common/settings.js';
 import { parseJson } from './json.js';
@@ -35,7 +35,7 @@ export function providersOf({ jwtProviders = {} }: ExtraContext): Provider[] {
 export function fetchKeys(http: HttpAccessor, provider: Provider): PublicKey[] | undefined {
   const text = provider.jwksUri === undefined ? fetchDiscovered(http, provider) : http.fetch(provider.jwksUri, KEY_SET);
   if (text === undefined) return undefined;
-  const keys = readJwks(text);
+  const keys = parseOnce(readJwks, text);
   if ('cause' in keys) throw new Error(`the key set of the JWT provider ${provider.name} ${keys.cause}`);
   // Replicas must agree on the order, or a change of leader would reload.
   return sortBy(keys, ({ id }) => id ?? '');
@@ -51,7 +51,7 @@ function discover(http: HttpAccessor, { name, issuer }: Provider): string | unde
   const text = http.fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, DISCOVERY);
   if (text === undefined) return undefined;
   const invalid = (cause: string): Error => new Error(`the discovery document of the JWT provider ${name} ${cause}`);
-  const document = parseJson(text);
+  const document = parseOnce(parseJson, text);
   if (!isMapping(document)) throw invalid('is not a JSON object');
   if (document['issuer'] !== issuer) throw invalid(`has the issuer ${quote(document['issuer'])}; set that one`);
   const url = document['jwks_uri'];

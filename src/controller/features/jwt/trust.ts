@@ -1,8 +1,9 @@
 // Finds the issuers and the keys of an Ingress or a route while it is planned, and publishes them for its backends.
-import { sha256, toJson } from 'rendergate';
+import { parseOnce, sha256, toJson } from 'rendergate';
 import { spellingsOf } from '../../backend/trusted-headers.js';
 import { planningOf } from '../../common/cells.js';
 import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
+import type { Secret } from '../../common/kubernetes.js';
 import { requireScript } from '../../common/lua.js';
 import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
 import { type Annotation, fieldOfRow } from '../../values/annotation.js';
@@ -171,15 +172,18 @@ function fromSecret(instance: Instance, settings: Settings): Signer | Problem {
   const row = ANNOTATIONS.jwtSecret;
   const secret = resources.secrets.find(namespace, name) ?? resources.referencedSecrets.find(namespace, name);
   if (!secret) return { row, reason: `Secret ${name} is missing`, fix: 'create it', prerequisite: MISSING };
-  const data = secret.data ?? {};
-  const keys = readSecretKeys(data, (cause) =>
-    warn(instance, 'KeyIgnored', `jwt-secret: not every key is used: Secret ${name} ${cause}; remove the unused keys`),
-  );
+  const { keys, skipped } = parseOnce(readSecretKeys, secret.data);
+  for (const cause of skipped)
+    warn(instance, 'KeyIgnored', `jwt-secret: not every key is used: Secret ${name} ${cause}; remove the unused keys`);
   if (!('cause' in keys)) return { issuer, keys };
   return {
     row,
     reason: `Secret ${name} ${keys.cause}`,
     fix: `store RSA or ECDSA public keys in it, as ${JWKS_KEY} or as PEM files`,
-    prerequisite: Object.values(data).some(Boolean) ? blocking('update the Secret', 'refer to it') : MISSING,
+    prerequisite: parseOnce(hasContent, secret.data) ? blocking('update the Secret', 'refer to it') : MISSING,
   };
+}
+
+function hasContent(data: Secret['data']): boolean {
+  return Object.values(data ?? {}).some(Boolean);
 }

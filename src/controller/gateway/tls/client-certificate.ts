@@ -1,5 +1,5 @@
 // spec.tls.backend.clientCertificateRef of a Gateway. Messages must never include Secret data.
-import { base64Encode, sha256 } from 'rendergate';
+import { sha256 } from 'rendergate';
 import type { ClientIdentity } from '../../backend/model.js';
 import { isName, quote } from '../../common/fields.js';
 import type { ObjectReference } from '../../common/gateway-api.js';
@@ -7,7 +7,6 @@ import { objectKey, warn } from '../../common/instance.js';
 import { isGranted } from '../../common/reference-grants.js';
 import { warnOutsideValidity } from '../../tls/certificates.js';
 import { publishFile, readClientCertificate } from '../../tls/secret-files.js';
-import { leafOf } from '../../tls/secret.js';
 import { GATEWAY_GROUP } from '../status/conditions.js';
 import type { GatewayInstance, Problem } from '../types.js';
 
@@ -60,12 +59,17 @@ function publishSecret(instance: GatewayInstance, ref: ObjectReference): ClientC
   if (!isGranted(instance, from, { group, kind, namespace, name })) {
     return unusable(`no ReferenceGrant allows Secret ${secret}; add one in ${namespace}`, 'RefNotPermitted');
   }
-  const { pem, source, problem = 'has no tls.crt and tls.key', fix } = readClientCertificate(instance, name, namespace);
+  const {
+    pem,
+    source,
+    leaf,
+    problem = 'has no tls.crt and tls.key',
+    fix,
+  } = readClientCertificate(instance, name, namespace);
   if (!pem) {
     if (fix) shared.publish('unusable-secret', secret, problem);
     return unusable(`Secret ${secret} ${problem}; ${fix ?? 'store a certificate and its key in it'}`);
   }
-  const leaf = leafOf({ 'tls.crt': base64Encode(pem) });
   if (leaf) warnOutsideValidity(instance, `the client certificate in Secret ${secret}`, leaf);
   // 96 bits keep a tenant from finding a name that gives another's file.
   const identity = sha256(secret).slice(0, 24);

@@ -5,8 +5,7 @@ import type { ObjectReference } from '../../common/gateway-api.js';
 import { warn } from '../../common/instance.js';
 import type { Optional } from '../../common/kubernetes.js';
 import { isSharedGateway } from '../../features/shared-gateway/settings.js';
-import { type FileSource, publishCaBundle, readCaBundle } from '../../tls/secret-files.js';
-import { chainProblem } from '../../tls/trust-anchors.js';
+import { type FileContent, joinCas, publishFile, readCaBundle } from '../../tls/secret-files.js';
 import { resolveReference } from './tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec, Problem } from '../types.js';
 
@@ -50,9 +49,9 @@ function readValidation(
     return 'unusable';
   }
   const results = listOf(validation.caCertificateRefs).map((ref) => readCa(instance, ref));
-  const bundles = results.filter((result) => 'pem' in result);
+  const bundles = results.filter((result): result is FileContent => 'pem' in result);
   const problems = results.filter((result) => 'reason' in result);
-  const pem = bundles.map((bundle) => bundle.pem).join('');
+  const { pem, digest, warning } = joinCas('clients', bundles);
   for (const listener of listeners) {
     listener.unresolved.push(...problems);
     if (pem) continue;
@@ -64,7 +63,6 @@ function readValidation(
   const [problem] = listeners.length === 0 ? problems : [];
   if (problem) warn(instance, problem.reason, `spec.tls.frontend: ${problem.message}`);
   if (!pem) return 'unusable';
-  const warning = chainProblem(pem, 'clients');
   if (warning) warn(instance, 'CaIncomplete', `spec.tls.frontend: caCertificateRefs ${warning}`);
   const isOptional = validation.mode === 'AllowInsecureFallback';
   if (isOptional && port !== 'default') {
@@ -73,21 +71,18 @@ function readValidation(
   // HAProxy does not say which part of the file it refuses. The Gateway's own namespace takes the blame first.
   const suspect =
     bundles.findLast(({ source }) => source?.namespace === instance.renderSubject.namespace) ?? bundles.at(-1);
-  return { caFile: publishCaBundle(instance, pem, suspect?.source), isOptional };
+  return { caFile: publishFile(instance, `${digest}.ca.pem`, pem, suspect?.source), isOptional };
 }
 
-function readCa(
-  instance: GatewayInstance,
-  ref: Optional<ObjectReference>,
-): { pem: string; source: FileSource | undefined } | Problem {
+function readCa(instance: GatewayInstance, ref: Optional<ObjectReference>): FileContent | Problem {
   const target = resolveReference(instance, ref ?? {}, ['ConfigMap', 'Secret'], {
     reason: 'InvalidCACertificateKind',
     field: 'spec.tls.frontend',
   });
   if ('reason' in target) return target;
   const { kind, namespace, name } = target;
-  const { pem, source, problem } = readCaBundle(instance.resources, target);
-  return pem
-    ? { pem, source }
-    : { reason: 'InvalidCACertificateRef', message: `${kind} ${namespace}/${name} ${problem}` };
+  const bundle = readCaBundle(instance.resources, target);
+  return bundle.pem
+    ? bundle
+    : { reason: 'InvalidCACertificateRef', message: `${kind} ${namespace}/${name} ${bundle.problem}` };
 }

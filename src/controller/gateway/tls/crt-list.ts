@@ -49,7 +49,7 @@ function certificatesByName(listeners: TlsListener[], fallback: Candidate | unde
   }
   for (const own of listeners.filter(({ listener }) => !isExact(listener))) {
     // Wildcards sort first.
-    for (const name of sortBy(own.candidates.flatMap(({ names }) => [...names])).filter(isHost)) {
+    for (const name of sortBy(own.candidates.flatMap(({ names }) => names)).filter(isHost)) {
       if (chosen.has(name) || listeners.find(({ listener }) => matchesName(listener, name)) !== own) continue;
       const wanted = chooseCertificates(name, own.candidates);
       const implied = chosen.get(wildcardOf(name)) ?? [fallback];

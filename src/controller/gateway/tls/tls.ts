@@ -56,7 +56,7 @@ export function readCertificates(instance: ListenerOwner, listener: ListenerSpec
     listener.lacksCertificate = true;
   } else if (hostname) {
     const fits = (one: Candidate) =>
-      isStandIn(one) || covers(one, hostname) || [...one.names].some((other) => matchesName(listener, other));
+      isStandIn(one) || covers(one, hostname) || one.names.some((other) => matchesName(listener, other));
     if (!candidates.some(fits)) {
       warn(
         instance,
