@@ -1,3 +1,4 @@
+import { magnitudeOf } from '../src/render/protocol/keys.js';
 import { backendHead, profileHead, sectionOf } from '../src/render/effects/declared-plan.js';
 import { planMount } from '../src/render/output/output-io.js';
 import type { StoredObject } from '../src/store/canonical.js';
@@ -84,6 +85,10 @@ export class BaselineIo implements TemplateIo {
 
   count(group: string, cell: string): number {
     return this.groups.get(group)?.publications.get(cell)?.size ?? 0;
+  }
+
+  magnitude(group: string, cell: string): number {
+    return magnitudeOf(this.count(group, cell));
   }
 
   hasPassed(moment: number): boolean {

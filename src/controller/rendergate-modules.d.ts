@@ -62,6 +62,8 @@ declare module 'rendergate' {
     selectValues(group: string, cell: string): readonly any[];
     /** Number of keys of the cell. */
     count(group: string, cell: string): number;
+    /** That number, rounded up to a power of two. The caller runs again only when this result changes. */
+    magnitude(group: string, cell: string): number;
   }
 
   type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -149,6 +151,8 @@ declare module 'rendergate' {
 
   interface TrafficBackend {
     name: string;
+    /** The `backend` section that has its servers, if that has another name. */
+    section?: string | undefined;
     service?: string | undefined;
     access?: AccessRule[] | undefined;
     actions?: TrafficAction[] | undefined;

@@ -44,11 +44,22 @@ export function jsonValue(value: unknown, budget: JsonBudget): unknown {
   }
 }
 
+/** The long lists of strings that `jsonList` has made, with what each takes. Many values can have one, so it is not copied again. */
+const longLists = new WeakMap<object, number>();
+const MIN_SHARED_LENGTH = 64;
+
 function jsonList(list: readonly unknown[], budget: JsonBudget): unknown {
-  take(budget, list.length);
+  const known = list.length < MIN_SHARED_LENGTH ? undefined : longLists.get(list);
+  take(budget, known ?? list.length);
+  if (known !== undefined) return list;
   // As long as the list: one that grows by `push` keeps room for 17 entries.
   const copy = new Array<unknown>(list.length);
   for (let at = 0; at < copy.length; at++) copy[at] = jsonValue(list[at], budget) ?? null;
+  if (copy.length >= MIN_SHARED_LENGTH && copy.every((one) => typeof one === 'string'))
+    longLists.set(
+      copy,
+      copy.reduce((sum: number, one) => sum + one.length + 3, 0),
+    );
   return Object.freeze(copy);
 }
 

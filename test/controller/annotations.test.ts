@@ -39,11 +39,13 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
   const { code, stderr } = await rendergate(['render', '--config', config, '--resources', resources, '-o', output]);
   expect({ code, stderr }).toMatchObject({ code: 0 });
   const sections = readFileSync(`${output}/haproxy.cfg`, 'utf8').split(/^backend /m);
+  const paths = readFileSync(`${output}/paths.map`, 'utf8');
+  const sectionOf = (own: string): string => new RegExp(` ${own}@(\\S+)`).exec(paths)?.[1] ?? own;
   const backendOf = (name: string): string | undefined =>
     sections
-      .find((text) => text.split(/\s/)[0] === `shop_${name}_web_80`)
+      .find((text) => text.split(/\s/)[0] === sectionOf(`shop_${name}_web_80`))
       ?.replace(/\S+/, '')
-      .replace(`# Ingress shop/${name}\n`, '')
+      .replace(/# Ingress .*\n/, '')
       .trim();
   const silent = examples
     .map(([name]) => name)

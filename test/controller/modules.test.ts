@@ -148,7 +148,10 @@ describe('claims', () => {
     [OLD, 'older'],
     [NEW, 'same age, first by name'],
   ])('are lost to an Ingress of %s: %s', (created, why) => {
-    const instance = instanceOf({}, { shared: { select: () => rank('first', created) } });
+    const instance = instanceOf(
+      {},
+      { shared: { select: (group) => (group === 'routing' ? rank('first', created) : undefined) } },
+    );
     const hosts = [{ host: 'a', routes: [{ backend: 0, exact: false, path: '/x/' }] }];
     const plan = { backends: [], certificates: [], fallback: null, hosts, rank: rank('web', NEW) };
     expect(pathEntries(instance, plan)).toMatchObject([{ key: 'a/x/', lostTo: 'shop/first' }]);

@@ -3,7 +3,7 @@ import { backendRef, gateway, httpRoute } from '../controller/gateway-objects.js
 import { ingress, rule, secret, tlsSecret } from '../support/objects.js';
 import type { Keys } from './keys.js';
 import type { Network } from './network.js';
-import { endpointSlice, HOSTILE, PATH, route, EDGE_GATEWAY, site, times } from './objects.js';
+import { type Annotations, endpointSlice, HOSTILE, PATH, route, EDGE_GATEWAY, site, times } from './objects.js';
 
 const TITLE = `${HOSTILE}/large`;
 const HOST = 'large.evil.test';
@@ -13,7 +13,7 @@ const SECRET_BYTES = 1_000_000;
 /** As many as fit into the 256 KiB of an object's annotations, on so many backends that the output is too large. */
 export function manySourceRanges(): object {
   const ranges = times(20_000, (index) => `10.${index >> 8}.${index & 255}.1`).join();
-  const paths = times(8, (index): [string, string, string] => ['Prefix', `/${index}`, `app-${index}`]);
+  const paths = times(80, (index): [string, string, string] => ['Prefix', `/${index}`, `app-${index}`]);
   return ingress(HOSTILE, 'large', { rules: [rule(HOST, ...paths)] }, { 'allow-source-range': ranges });
 }
 
@@ -39,6 +39,20 @@ export function largeObjects({ hostile, ca }: Keys, network: Network): Readonly<
         return endpointSlice(`${HOSTILE}/app`, addresses, undefined, part + 1);
       }),
     ],
+    'users of one Service, Secret and list': () => {
+      const ranges = times(2_000, (index) => `10.${index >> 8}.${index & 255}.0/24`).join();
+      const rulesOf = (index: number): Annotations => ({
+        'deny-source-range': ranges,
+        ...(index % 2 === 0 && { 'auth-secret': 'large' }),
+        ...(index % 3 === 0 && { 'request-headers': `X-Customer: c${index}` }),
+      });
+      const addresses = times(300, (index) => network.unusedAddress(index));
+      return [
+        secret(TITLE, { auth: times(2_000, (index) => `u${index}:$1$abcdefgh$G//4keteveJp0qb8z2DxG/\n`).join('') }),
+        endpointSlice(`${HOSTILE}/app`, addresses, undefined, 1),
+        ...times(40, (index) => site(`${TITLE}-${index}`, `c${index}.${HOST}`, 'app', rulesOf(index))),
+      ];
+    },
     'certificate chain': () => [tlsSecret(`${HOSTILE}/evil-0`, { ...hostile, cert: hostile.cert + filling(ca.cert) })],
     'CA bundle': () => [
       secret(TITLE, { 'ca.crt': filling(ca.cert) }),

@@ -1,6 +1,7 @@
 // The innocent tenants: the objects that they store, and what their clients must get. Nothing here asks rendergate.
 import { backendRef, gateway, gatewayClass, namespaceObject, referenceGrant } from '../controller/gateway-objects.js';
 import { ingressClass, secret, tlsSecret } from '../support/objects.js';
+import { customerSitesOf, customersOf } from './customers.js';
 import { type Keys, UPSTREAM_NAME } from './keys.js';
 import { type Pod, PORTS, ZONES } from './network.js';
 import { endpointSlice, HOSTILE, route, SAME_ZONE, service, EDGE_GATEWAY, site, times } from './objects.js';
@@ -116,6 +117,7 @@ export function sitesOf(state: State, { external, hasSharedGateway }: Fixtures):
     { host: 'partners.shop.test', gatewayPort: 8443, pods: web, certificates, isRestricted: true },
     { host: 'blog.test', gatewayPort: 80, pods: split(pods['blog/v1'], pods['blog/v2'], state.weight) },
     { host: 'archive.blog.test', gatewayPort: 80, pods: pods['blog/v1'] },
+    ...customerSitesOf(state),
     ...(state.hasPreview ? [preview, { ...preview, gatewayPort: 80 }] : []),
     ...(hasSharedGateway ? sharedSitesOf(state) : []),
   ];
@@ -170,6 +172,7 @@ export function objectsOf(state: State, fixtures: Fixtures): object[] {
     ...SERVICES.map((name) => service(name, ZONAL_SERVICES.includes(name) ? SAME_ZONE : {})),
     ...edge(state, fixtures),
     ...shop(state, fixtures),
+    ...customersOf(state, fixtures),
     ...blog(state, fixtures),
     ...(fixtures.hasSharedGateway ? sharedObjectsOf(state, fixtures) : []),
     site('marker/web', 'marker.test', 'web'),

@@ -289,7 +289,7 @@ async function refuseSetting({ world, random }: Context): Promise<void> {
   await world.operate(reported);
   await world.publish({ choices: { hasPreview: !world.choices.hasPreview } });
   const timeout = `${61_000 + random.int(1_000_000)}ms`;
-  await world.configure({ defaults: { 'timeout server': timeout } }, () =>
+  await world.configure({ defaults: { 'timeout server': timeout }, sharedBackends: random.chance(50) }, () =>
     installation.until('the corrected setting', () => installation.published('haproxy.cfg').includes(timeout)),
   );
   await world.store([service(`${HOSTILE}/other`)]);

@@ -193,8 +193,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'a count is told although it is the same in the end',
     file: 'render/session/selection-invalidation.js',
-    find: 'if (difference !== 0)',
-    replace: '',
+    find: 'if (gained === 0)',
+    replace: 'if (false)',
     seed: 1032,
   },
   {

@@ -714,6 +714,7 @@ spec:
       optionalConsumes:
         - passthrough
         - shared-hosts
+        - backend-claims
       effects:
         - recordEvent
         - declareTraffic
@@ -731,6 +732,8 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/server-snippet']
       consumes:
         - routing
+      optionalConsumes:
+        - backend-claims
     zones:
       sources:
         - services
@@ -779,6 +782,22 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary-by-header-pattern']
       consumes:
         - routing
+    backend-claims:
+      sources:
+        - ingresses
+      group: backend-claims
+      kind: haproxy
+      consumes:
+        - routing
+      optionalConsumes:
+        - routes
+        - cluster-addresses
+        - reference-grant
+        - proxy-zones
+        - shared-tls
+        - passthrough
+      effects:
+        - publishValue
     backends:
       sources:
         - ingresses
@@ -792,6 +811,7 @@ spec:
         - reference-grant
         - proxy-zones
         - shared-tls
+        - backend-claims
       effects:
         - backendPlan
         - recordEvent
@@ -836,6 +856,7 @@ spec:
         - cluster-addresses
         - reference-grant
         - proxy-zones
+        - backend-claims
       effects:
         - recordEvent
         - declareTraffic
@@ -1126,6 +1147,27 @@ spec:
         - recordEvent
         - statusPatch
         - declareTraffic
+    route-backend-claims:
+      sources:
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+        - tcproutes
+      requires:
+        - gatewayclasses
+        - gateways
+      group: backend-claims
+      kind: haproxy
+      consumes:
+        - routes
+        - gateways
+        - parent-rules
+      optionalConsumes:
+        - cluster-addresses
+        - reference-grant
+        - proxy-zones
+      effects:
+        - publishValue
     httproute-backends:
       sources:
         - httproutes
@@ -1143,6 +1185,7 @@ spec:
         - cluster-addresses
         - reference-grant
         - proxy-zones
+        - backend-claims
       effects:
         - backendPlan
         - recordEvent
@@ -1213,6 +1256,8 @@ spec:
       kind: map
       consumes:
         - routes
+      optionalConsumes:
+        - backend-claims
       effects:
         - recordEvent
     httproute-patterns:
@@ -1226,6 +1271,8 @@ spec:
       kind: map
       consumes:
         - routes
+      optionalConsumes:
+        - backend-claims
       effects:
         - recordEvent
     shared-hosts:
@@ -1418,6 +1465,7 @@ spec:
         - cluster-addresses
         - reference-grant
         - proxy-zones
+        - backend-claims
       effects:
         - backendPlan
         - recordEvent
@@ -1616,6 +1664,18 @@ spec:
       cell:
         group: routing
         name: secret-file
+    networks/:
+      kind: text
+      cell:
+        group: routing
+        name: network-list
+    route-networks/:
+      kind: text
+      requires:
+        - gateways
+      cell:
+        group: routes
+        name: network-list
     backend-cas/:
       kind: text
       sensitive: true
@@ -1732,6 +1792,7 @@ spec:
         annotations: {}
     keepRateLimits: true
     backendProfiles: true
+    sharedBackends: true
     canaryBackends: true
     lua: true
     global: {}
@@ -1787,6 +1848,7 @@ settings:
   - gateway
   - keepRateLimits
   - backendProfiles
+  - sharedBackends
   - canaryBackends
   - lua
   - global
@@ -1838,6 +1900,7 @@ notValues:
   - gateway
   - keepRateLimits
   - backendProfiles
+  - sharedBackends
   - canaryBackends
   - lua
   - defaults

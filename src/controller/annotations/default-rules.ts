@@ -10,6 +10,7 @@ import { isRefusal } from '../features/fixed-responses/model.js';
 import { JWT } from '../features/jwt/feature.js';
 import type { Block } from '../features/nginx-snippets/model.js';
 import type { Annotation } from '../values/annotation.js';
+import { networksIn } from '../values/basic.js';
 import { isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { mayRefuse } from './access.js';
 import { readAnnotations } from './read.js';
@@ -110,7 +111,7 @@ function groupOf(row: Annotation): (typeof RULES_WITH_OPTIONS)[number] | undefin
 
 function restrictsAlone(instance: Instance, { key, value, row }: Default): boolean {
   if (row.name === 'config-backend') return mayRefuse(value);
-  if (row.name === 'allow-source-range') return !includesEveryone(value.trim().split(/[\s,]+/));
+  if (row.name === 'allow-source-range') return !includesEveryone(networksIn(value).networks);
   // `satisfy` only relaxes other rules.
   if (!row.access || row.name === 'satisfy') return false;
   if (!row.isNginxOnly) return true;

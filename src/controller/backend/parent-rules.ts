@@ -12,7 +12,7 @@ export type ParentRules = {
   /** The SHA-256 of `lines`. */
   digest: string;
   /** For a backend that forwards whole connections. */
-  sourceRanges?: { allow?: string[] | undefined; deny?: string[] | undefined };
+  sourceRanges?: { allow?: string[] | undefined; deny?: string[] | undefined; directory?: string };
   declared: AccessRule[];
   /** Why every request is refused. */
   failure?: TrafficFailure;

@@ -1,11 +1,11 @@
 // Endpoints are not reviewed and change at any time. So an object with too many gets a subset of them instead of a fault.
-import { sortBy } from 'rendergate';
 import { listOf } from '../common/fields.js';
 import { type Instance, warn } from '../common/instance.js';
 import type { EndpointSlice } from '../common/kubernetes.js';
 import { largest } from '../common/search.js';
 import type { Server, Upstream } from './model.js';
 import { MAX_SERVERS } from './servers.js';
+import { stableSubset } from './subset.js';
 
 // Each port of a Service repeats its endpoints. After this many, a backend reads only its first EndpointSlices.
 const MAX_EXAMINED = 100000;
@@ -60,24 +60,6 @@ export function serverBudget(instance: Instance): ServerBudget {
 function fairShare(lists: Server[][], total: number): number {
   const fits = (share: number): boolean => lists.reduce((sum, { length }) => sum + Math.min(length, share), 0) <= total;
   return fits(Infinity) ? Infinity : largest(1, total, fits);
-}
-
-/**
- * The servers with the lowest hashes, in their given order. One more or one fewer endpoint replaces at most one of them,
- * and unlike the lowest addresses, they are not all on the same nodes.
- */
-function stableSubset<T extends { address: string }>(servers: T[], count: number): T[] {
-  if (servers.length <= count) return servers;
-  const hashed = servers.map((server) => ({ server, hash: hashOf(server.address) }));
-  const chosen = new Set(sortBy(hashed, ({ hash }) => hash).slice(0, count));
-  return hashed.filter((one) => chosen.has(one)).map(({ server }) => server);
-}
-
-/** FNV-1a. */
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
 }
 
 function withFirstSlices(instance: Instance): Instance {

@@ -1,6 +1,6 @@
 import { type Compatibility, isIp, type SafeText, sha256, text } from 'rendergate';
 import { isPort, listOf } from '../common/fields.js';
-import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
 import type { Endpoint, EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
 import { reportNewDefault } from '../common/new-defaults.js';
@@ -9,6 +9,7 @@ import type { Server, Target, Upstream } from './model.js';
 import { privateServiceBehind } from './private-services.js';
 import { type PortChoice, portChoice, portInSlice } from './slice-ports.js';
 import { slicesOf } from './slices.js';
+import { stableSubset } from './subset.js';
 import { unusableEndpoints } from './unusable-endpoints.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
@@ -53,6 +54,8 @@ export function lookUpServers(
   if (service.spec?.type !== 'ExternalName') {
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`, SAME_IN_NGINX);
     const clusterIp = service.spec?.clusterIP;
+    const maxServers = instance.maxServers?.(target) ?? Infinity;
+    if (maxServers === 0 && !viaClusterIp) return { servers: [] };
     // By default, a backend with the cluster IP does not depend on the endpoints.
     const isJudged = !viaClusterIp || Object.keys(extraContext.destinations ?? {}).length > 0;
     const { problem } = isJudged ? judgeDestination(instance, service) : {};
@@ -75,7 +78,11 @@ export function lookUpServers(
       const message = `Service ${namespace}/${name} ${unused.cause}; ${unused.fix}`;
       warn(instance, 'EndpointsUnusable', message, unused.isSameInNginx ? SAME_IN_NGINX : undefined);
     }
-    return found;
+    if (viaClusterIp || found.servers.length <= maxServers) return found;
+    const cause = `many backends of this namespace with different rules lead to Service ${name}`;
+    const fix = 'give more of their objects the same annotations';
+    warn(instance, 'TooManyEndpoints', `${cause}, so each uses ${maxServers} of its endpoints; ${fix}`);
+    return { ...found, servers: stableSubset(found.servers, maxServers, objectKey(instance)) };
   }
 
   const { externalName } = service.spec;

@@ -48,6 +48,7 @@ export interface Shared {
   select<G extends Group, C extends Cell<G>>(group: G, cell: C, key: string): Cells[G][C] | undefined;
   selectValues<G extends Group, C extends Cell<G>>(group: G, cell: C): readonly Cells[G][C][];
   count<G extends Group>(group: G, cell: Cell<G>): number;
+  magnitude<G extends Group>(group: G, cell: Cell<G>): number;
 }
 
 /** Routes have their own group of `PlanningCells`, and their own directory for the cell `secret-file`. */

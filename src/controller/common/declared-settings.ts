@@ -98,6 +98,7 @@ export interface DeclaredSettings {
   };
   keepRateLimits?: boolean;
   backendProfiles?: boolean;
+  sharedBackends?: boolean;
   canaryBackends?: boolean;
   lua?: boolean;
   global?: Record<string, string | number | boolean>;
@@ -179,6 +180,7 @@ export const DEFAULTS = {
   },
   keepRateLimits: true,
   backendProfiles: true,
+  sharedBackends: true,
   canaryBackends: true,
   lua: true,
   global: {},

@@ -73,6 +73,8 @@ export interface Instance<Item = KubernetesObject> {
   clock?: Clock;
   /** Only the components that publish plans have it. */
   http?: HttpAccessor;
+  /** Only the components that write backends can have it. With 0, the endpoints of the Service are not read. */
+  maxServers?: (service: { namespace: string; service: string }) => number;
   event: (type: 'Normal' | 'Warning', reason: string, message: string, options?: EventOptions) => void;
 }
 

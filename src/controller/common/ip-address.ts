@@ -1,4 +1,4 @@
-import { isIp, type SafeText, text } from 'rendergate';
+import { isIp, parseOnce, type SafeText, text } from 'rendergate';
 
 /**
  * An IP address as 32 or 128 binary digits, which are the same for all its spellings. Empty for anything else, including
@@ -27,6 +27,10 @@ export function hasHostBits(network: string): boolean {
 
 /** Whether the networks together include all of IPv4, or all public addresses of IPv6. */
 export function includesInternet(networks: readonly string[]): boolean {
+  return parseOnce(coversInternet, networks);
+}
+
+function coversInternet(networks: readonly string[]): boolean {
   const ipv4 = networks.filter((network) => !network.includes(':'));
   const ipv6 = networks.filter((network) => network.includes(':'));
   return includesPrefix(ipv4, '') || includesPrefix(ipv6, '001');
@@ -61,7 +65,7 @@ export function addressIn(sample: SafeText, network: string): SafeText {
   return text`${address} -m ip -n ${network}`;
 }
 
-function includesMappedIpv4(network: string): boolean {
+export function includesMappedIpv4(network: string): boolean {
   const [base = '', length = 128] = network.split('/');
   const mayIncludeIpv4 = base.includes(':') && Number(length) < 96 && (Number(length) < 16 || /^[0:]/.test(base));
   return mayIncludeIpv4 && isInNetwork('::ffff:0:0', network);

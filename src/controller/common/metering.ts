@@ -48,7 +48,8 @@ export function mapText(entries: { key: string; value: string }[]): SafeText {
  * loses none, so a measurement of that holds whatever other objects do.
  */
 export function assumingWinners<I extends PlanReader>(instance: I, winner: (cell: string, key: string) => unknown): I {
-  const select = (_group: string, cell: string, key: string): unknown => winner(cell, key);
+  const select = (group: string, cell: string, key: string): unknown =>
+    group === 'backend-claims' ? undefined : winner(cell, key);
   const shared = { ...instance.shared, select, selectValues: () => [], count: () => 0 } as Shared;
   return { ...instance, shared, event: () => undefined };
 }

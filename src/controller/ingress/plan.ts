@@ -4,6 +4,7 @@ import { checkUnknownAnnotations } from '../annotations/misnamed.js';
 import { checkMisplacedAnnotations } from '../annotations/misplaced.js';
 import { readAnnotations } from '../annotations/read.js';
 import { annotationField } from '../annotations/table.js';
+import { publishUses } from '../backend/sharing.js';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
 import type { Metered } from '../common/metering.js';
@@ -35,6 +36,7 @@ import { warnAboutRedirectLoop } from './redirect-loops.js';
 import { readRules } from './rules.js';
 import { publishServerSnippet } from './snippets/server-snippets.js';
 import { publishBalancing } from './backends/shared-balancing.js';
+import { servicesOfIngress, substituteOf } from './backends/uses.js';
 import { publishPlainHosts, publishTls } from './tls/tls.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 import { warnAboutUnusedRouting } from './unused-annotations.js';
@@ -106,6 +108,9 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   publishPlainHosts(instance, plan);
   publishBalancing(instance, settings, plan);
   publishServices(instance, () => plan.backends.map(({ service }) => ({ name: service })));
+  const substitute = substituteOf(instance, settings);
+  if (substitute) plan.substitute = substitute;
+  publishUses(instance, servicesOfIngress(plan));
   const { users } = checkUsers(instance, settings);
   if (users) {
     plan.users = users;

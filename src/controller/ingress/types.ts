@@ -1,3 +1,4 @@
+import type { UsedService } from '../backend/sharing.js';
 import type { Rank } from '../common/cells.js';
 import type { Instance } from '../common/instance.js';
 import type { Ingress } from '../common/kubernetes.js';
@@ -39,6 +40,8 @@ export type IngressPlan = {
   hasLogin?: true;
   /** The name of its affinity cookie. */
   sessionCookie?: string;
+  /** The Service of `default-backend`, or else of its error pages. */
+  substitute?: UsedService;
   users?: UsersSource;
 };
 

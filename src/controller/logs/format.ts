@@ -12,10 +12,8 @@ const INGRESS_NGINX =
   '$request_length $request_time [$proxy_upstream_name] [$proxy_alternative_upstream_name] $upstream_addr ' +
   '$upstream_response_length $upstream_response_time $upstream_status $req_id';
 
-/** The line of `option httplog`, with the request in three parts. */
-const HTTPLOG_WITHOUT_QUERY =
-  '%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs ' +
-  '"%HM %HP %[var(txn.log_protocol)]"';
+/** The line of `option httplog`, up to the request. */
+const HTTPLOG = '%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs';
 
 const OWN_FORMAT = /^(log-format\s|option httpslog|option httplog clf)/;
 const WRITES_QUERY =
@@ -27,8 +25,11 @@ export function globalLogTarget(extraContext: ExtraContext): string {
   return `stdout ${templateOf(extraContext) === undefined ? '' : `len ${MAX_LINE} `}format raw local0 info`;
 }
 
-/** For an HTTP frontend. It is empty with the default settings. */
-export function requestLogLines(extraContext: ExtraContext): SafeText {
+/**
+ * For an HTTP frontend. It is empty with the default settings.
+ * @param backend What takes the place of %b.
+ */
+export function requestLogLines(extraContext: ExtraContext, backend: string): SafeText {
   const content = templateOf(extraContext);
   if (extraContext.jsonAccessLog) {
     if (content === undefined) return jsonLogLines('requests', extraContext);
@@ -39,7 +40,7 @@ export function requestLogLines(extraContext: ExtraContext): SafeText {
       'extraContext.accessLog.fields adds to the JSON log, which is off; set extraContext.jsonAccessLog to true',
     );
   }
-  if (content === undefined) return extraContext.accessLog?.omitQuery ? linesWithoutQuery(extraContext) : text``;
+  if (content === undefined) return haproxyLines(extraContext, backend);
   const setting = 'accessLog.format';
   const parts = templateParts({ content, setting, isJson: content.startsWith('{') }, extraContext);
   // logasap would write "+" before numbers.
@@ -73,17 +74,24 @@ function templateOf({ accessLog }: ExtraContext): string | undefined {
   return format === 'ingress-nginx' ? INGRESS_NGINX : format.trim();
 }
 
-function linesWithoutQuery(extraContext: ExtraContext): SafeText {
+/** Changes the format of the `defaults` section, if it has the query or names a shared section. */
+function haproxyLines(extraContext: ExtraContext, backend: string): SafeText {
+  const omitsQuery = extraContext.accessLog?.omitQuery;
+  if (!omitsQuery && backend === '%b') return text``;
   const own = defaultLinesOf(extraContext).filter((line) => OWN_FORMAT.test(line));
-  const leaking = own.find((line) => WRITES_QUERY.test(line));
+  const leaking = omitsQuery ? own.find((line) => WRITES_QUERY.test(line)) : undefined;
   if (leaking !== undefined) {
     throw new Error(
       `extraContext.defaults has "${leaking}", which logs the query although extraContext.accessLog.omitQuery is set; ` +
         'write a log-format that has the path as %HP, or remove one of the two settings',
     );
   }
+  const named = (format: string): string => format.replace(/%%|%b\b/g, (alias) => (alias === '%b' ? backend : alias));
+  const ownFormat = /^log-format\s+(.*)/.exec(own.at(-1) ?? '')?.[1];
+  if (ownFormat !== undefined && named(ownFormat) !== ownFormat) return linesOf({ 'log-format': named(ownFormat) }, []);
   if (own.length > 0 || extraContext.defaults?.['option httplog'] === false) return text``;
-  return linesOf({ 'log-format': `'${HTTPLOG_WITHOUT_QUERY}'` }, [protocol()]);
+  const request = omitsQuery ? '"%HM %HP %[var(txn.log_protocol)]"' : '%{+Q}r';
+  return linesOf({ 'log-format': `'${named(HTTPLOG)} ${request}'` }, omitsQuery ? [protocol()] : []);
 }
 
 function linesOf(directives: Directives, values: Pick<Part, 'rules'>[]): SafeText {

@@ -1,5 +1,6 @@
 // The fields of the JSON access log.
 import { MAIN_LAST_RESORT_PREFIX } from '../backend/servers.js';
+import { OWN_BACKEND } from '../backend/sharing.js';
 import { REASON } from '../common/reasons.js';
 import type { ExtraContext } from '../common/settings.js';
 import { escaped, literal, orNothing, type Part } from './line.js';
@@ -23,7 +24,7 @@ const hostName = (expression: string): Part[] => quoted(escaped(expression, host
 
 /** If the main Service has answered for a canary, the name is that of the main backend. */
 const answeringService = (): Variable => ({
-  ...objectName('service', 'be_name,concat(,txn.log_main),regsub(_canary-[^_]*/$,)'),
+  ...objectName('service', `${OWN_BACKEND},concat(,txn.log_main),regsub(_canary-[^_]*/$,)`),
   rules: [`http-response set-var(txn.log_main) str(/) if { srv_name -m beg ${MAIN_LAST_RESORT_PREFIX} }`],
 });
 
@@ -44,7 +45,7 @@ const connectionFields = (): Fields => ({ host: hostName('var(txn.sni)'), total_
 
 function shippedFields(logged: Logged): Fields {
   // A passthrough backend has the name of the Ingress's HTTP backend, after "tls:".
-  const backend = logged === 'passthrough' ? 'be_name,bytes(4)' : 'be_name';
+  const backend = logged === 'passthrough' ? 'be_name,bytes(4)' : logged === 'requests' ? OWN_BACKEND : 'be_name';
   const reason =
     logged === 'requests' ? `var(${REASON})` : `str(/),concat(,${REASON}),concat(/,txn.unserved),word(1,/)`;
   return {

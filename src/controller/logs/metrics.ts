@@ -37,6 +37,11 @@ export function routeMetrics(extraContext: ExtraContext): RouteMetrics | undefin
   return { sample: `${positions.join()}:${SAMPLE_WINDOW}` };
 }
 
+/** The next log level above that of other requests. */
+export function countedLevel({ jsonAccessLog }: ExtraContext): string {
+  return jsonAccessLog ? 'crit' : 'notice';
+}
+
 /** The samples are log messages, so they depend on the options of the access log. */
 export function conflictingDefault({ defaults = {}, jsonAccessLog }: ExtraContext): string | undefined {
   const set = Object.entries(defaults ?? {}).filter(([, value]) => value !== false && value !== null);

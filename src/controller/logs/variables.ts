@@ -1,4 +1,5 @@
 // The values that an operator can log, under their names in ingress-nginx. src/tools/migrate/log-format.ts lists them too.
+import { OWN_BACKEND } from '../backend/sharing.js';
 import { LOGGED_REQUEST_ID } from '../common/request-id.js';
 import type { ExtraContext } from '../common/settings.js';
 
@@ -39,7 +40,7 @@ const secondsSince = (start: string, rules: string[]): Variable => ({
 /** logs/names.ts writes the values of the map in this order. */
 export const NAME_LENGTHS = { namespace: 63, kind: 16, name: 253, service_namespace: 63, service: 63 };
 
-export function objectName(key: keyof typeof NAME_LENGTHS, backend = 'be_name'): Variable {
+export function objectName(key: keyof typeof NAME_LENGTHS, backend = OWN_BACKEND): Variable {
   const position = Object.keys(NAME_LENGTHS).indexOf(key) + 1;
   const length = NAME_LENGTHS[key];
   return plain(`${backend},map_str(log-names.map),field(${position},/),bytes(0,${length})`, length);
@@ -72,7 +73,7 @@ export const variables = (): Record<string, Variable> => ({
     ...plain('var(txn.log_proxied)', 45),
     rules: ['http-request set-var(txn.log_proxied) src if { fc_rcvd_proxy }'],
   },
-  proxy_upstream_name: plain(`be_name,regsub("${CANARY_SUFFIX}",)`, MAX_BACKEND_NAME),
+  proxy_upstream_name: plain(`${OWN_BACKEND},regsub("${CANARY_SUFFIX}",)`, MAX_BACKEND_NAME),
   remote_addr: plain('%ci', 45),
   remote_port: number('%cp'),
   // Never set: clients also send tokens as the name of the user.

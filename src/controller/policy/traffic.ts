@@ -7,9 +7,9 @@ import { skipsAuthentication } from '../features/source-ranges/feature.js';
 import { FEATURES } from '../features/table.js';
 import { fromFeatures } from './from-features.js';
 
-export function declareBackends(traffic: Traffic, backends: Backend[]): void {
+export function declareBackends(traffic: Traffic, backends: (Backend & { section?: string | undefined })[]): void {
   for (const backend of backends) {
-    const { name, policy, upstream, parents = [] } = backend;
+    const { name, section, policy, upstream, parents = [] } = backend;
     const access = accessOf(backend);
     const actions = policy.blocked ? [] : fromFeatures((feature) => feature.actions?.(policy));
     const answersAnyone = !policy.clientCertificates?.length && parents.length === 0;
@@ -21,6 +21,7 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       actions.push({ description: '404 for a path without a rule', status: 404 });
     traffic.backend({
       name,
+      section,
       service: upstream && serviceTitle(upstream.target),
       access: access.length > 0 ? access : undefined,
       actions: actions.length > 0 ? actions : undefined,
@@ -29,6 +30,11 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       answersPreflights: policy.blocked ? undefined : policy.cors?.isExclusive || undefined,
     });
   }
+}
+
+/** Only the object that writes a shared section reads its endpoints, and so knows why they cannot be used. */
+export function declareSections(traffic: Traffic, sections: Backend[]): void {
+  for (const { name, upstream } of sections) traffic.backend({ name, failure: upstreamFailure(upstream) });
 }
 
 export function accessOf({ policy, parents = [] }: Backend): AccessRule[] {

@@ -1,6 +1,7 @@
 import type { FeatureSnippets, LogFormat, Policy, Target, Upstream } from '../backend/model.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import type { RuleContext } from '../features/feature.js';
+import type { PrintedBackend } from './claims.js';
 
 /** The arguments of each snippet. `npm run typecheck` checks the templates against them. */
 export interface Snippets extends FeatureSnippets {
@@ -13,6 +14,9 @@ export interface Snippets extends FeatureSnippets {
   'backend-grpc-status': { code: number; message: string; condition?: LogFormat };
   'backend-destination': Upstream;
   'backend-servers': Upstream;
+  'backend-claims': { claim: (backends: PrintedBackend[]) => void } | undefined;
+  'frontend-shared-backends': { target: LogFormat; condition?: LogFormat };
+  'log-shared-requests': { route: LogFormat };
   'connection-share': { namespace: LogFormat; isHttp?: boolean };
   'backend-sections': undefined;
   'log-requests': { scheme: LogFormat };

@@ -39,5 +39,7 @@ deadline.lua: { kind: text, onlyIfReferenced: true, templateFile: features/timeo
 gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/service/services.yaml.eta }
 certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
 secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
+networks/: { kind: text, cell: { group: routing, name: network-list } }
+route-networks/: { kind: text, requires: [gateways], cell: { group: routes, name: network-list } }
 backend-cas/: { kind: text, sensitive: true, requires: [gateways, backendtlspolicies], cell: { group: backend-tls, name: ca-file } }
 route-secrets/: { kind: text, sensitive: true, requires: [gateways], cell: { group: routes, name: secret-file } }

@@ -4,6 +4,7 @@ backend-status: { templateFile: proxy/status.eta }
 backend-grpc-status: { templateFile: proxy/grpc-status.eta }
 backend-destination: { templateFile: proxy/destination.eta }
 backend-servers: { templateFile: proxy/servers.eta }
+backend-claims: { templateFile: proxy/backends.eta }
 # The end of haproxy.cfg: everything below the frontends.
 backend-sections: { templateFile: proxy/backend-sections.eta }
 # The parts of haproxy.cfg that exist only while a backend needs them.
@@ -19,6 +20,8 @@ frontend-headers: { templateFile: proxy/frontend-headers.eta }
 frontend-settings: { templateFile: settings/frontend.eta }
 frontend-target: { templateFile: proxy/frontend-target.eta }
 connection-share: { templateFile: settings/connection-share.eta }
+frontend-shared-backends: { templateFile: proxy/frontend-shared-backends.eta }
+log-shared-requests: { templateFile: logs/shared-requests.eta }
 log-requests: { templateFile: logs/requests.eta }
 log-connections: { templateFile: logs/connections.eta }
 log-reasons: { templateFile: logs/reasons.eta }

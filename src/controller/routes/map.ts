@@ -1,5 +1,6 @@
 // The entries of httproutes.map. httproutes.map.eta describes their format.
 import { fail, sha256, sortBy, text } from 'rendergate';
+import { sectionSuffix } from '../backend/sharing.js';
 import { winnerOf } from '../common/cells.js';
 import type { Instance, PlanReader } from '../common/instance.js';
 import { MAX_KEY_LENGTH } from '../common/url-paths.js';
@@ -22,6 +23,8 @@ import { requestPattern } from './pattern.js';
 import type { RoutePlan } from './types.js';
 
 type PatternEntry = { precedence: string; key: string; value: string };
+/** `suffixOf` names the shared section of a backend. That is unknown while a route is planned. */
+type MapPlan = RoutePlan & { suffixOf?: (backend: string) => string };
 type Placed = Pick<SiteMatch, 'site' | 'match'>;
 
 /** The frontend has a lookup for each number of labels after "*.". A longer wildcard gets a pattern. */
@@ -58,7 +61,15 @@ export function checkMapEntries(plan: RoutePlan): void {
   }
 }
 
-export function mapEntryLengths(plan: RoutePlan): number[] {
+/** Whether the entries stay within both limits if each name of a backend grows by so many characters. */
+export function hasRoomFor(plan: RoutePlan | undefined, characters: number): boolean {
+  if (!plan) return false;
+  const lengths = mapEntryLengths({ ...plan, suffixOf: () => '@'.repeat(characters) });
+  const total = lengths.reduce((sum, length) => sum + length, 0);
+  return total <= MAX_TOTAL_LENGTH && lengths.every((length) => length <= MAX_LINE_LENGTH);
+}
+
+export function mapEntryLengths(plan: MapPlan): number[] {
   return candidatesOf(plan).map((candidate) => entryLength(plan, candidate));
 }
 
@@ -73,9 +84,11 @@ function entryLength(plan: RoutePlan, candidate: SiteMatch): number {
   return Math.max(...lengths) + compiled + (match.regex ? placeOf(candidate).length : 0);
 }
 
-function servedPlan(instance: PlanReader): RoutePlan | undefined {
+function servedPlan(instance: PlanReader): MapPlan | undefined {
   const plan = routePlanOf(instance);
-  return plan && { ...plan, sites: servedSites(instance, plan.sites) };
+  if (!plan) return undefined;
+  const sites = servedSites(instance, plan.sites);
+  return { ...plan, sites, suffixOf: (backend) => sectionSuffix(instance, backend) };
 }
 
 /** The entries for map_beg: matches without conditions, and markers for the paths that have others. */
@@ -192,10 +205,13 @@ function entryOf(plan: RoutePlan, candidate: SiteMatch): { key: string; value: s
   return { key: isIndexed(candidate) ? indexKey(candidate) : patternKey(candidate), value: valueOf(plan, candidate) };
 }
 
-function valueOf({ backends }: RoutePlan, candidate: SiteMatch): string {
+function valueOf({ backends, suffixOf }: MapPlan, candidate: SiteMatch): string {
   const { rule, match } = candidate;
   let total = 0;
-  const nameOf = (backend: number) => backendNameFor(backends[backend]?.name ?? '', candidate.site);
+  const nameOf = (backend: number): string => {
+    const name = backendNameFor(backends[backend]?.name ?? '', candidate.site);
+    return name + (suffixOf?.(name) ?? '');
+  };
   const targets = rule.targets.flatMap(({ backend, weight }) => [nameOf(backend), (total += weight)]);
   return [specificityOf(candidate), match.path, ...targets].join('|');
 }

@@ -2,12 +2,21 @@
 import { defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { publishRouteService } from '../backend/private-services.js';
 import { namedService } from '../backend/service-refs.js';
+import { publishUses, type UsedService } from '../backend/sharing.js';
 import { listOf } from '../common/fields.js';
 import { keepsPrivate } from '../policy/privacy.js';
 import { routeSettings } from './access.js';
 import type { RouteInstance, RouteParent, RoutePlan } from './types.js';
 
+/** With those of its filters. */
+export function servicesOfRoute({ backends }: Pick<RoutePlan, 'backends'>): UsedService[] {
+  return backends
+    .flatMap(({ service, filters: { auth = [], mirrors = [] } = {} }) => [{ service }, ...auth, ...mirrors])
+    .flatMap(({ service }) => service ?? []);
+}
+
 export function publishServiceUses(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan): void {
+  publishUses(instance, servicesOfRoute(plan));
   if (plan.blocked) return publishRefusedServices(instance);
   const { item, extraContext } = instance;
   const mayHaveRules = Object.keys(item.metadata.annotations ?? {}).length > 0 || extraContext.externalAuth?.global;

@@ -3,9 +3,11 @@ import { reportUnreadRules } from '../annotations/new-defaults.js';
 import { readAnnotations, withOnlyAnnotations } from '../annotations/read.js';
 import { annotationField, ownRow, rowOf, type Settings } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
+import { publishNetworks } from '../common/network-lists.js';
 import type { RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { endpointOptionsOf } from '../features/endpoints/feature.js';
+import { sourceRangesOf } from '../features/source-ranges/feature.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import type { PassthroughBackend } from '../policy/connection-backends.js';
@@ -25,8 +27,7 @@ function settingsOf(instance: Instance, event: Instance['event']): Settings {
 /** That of a route that `checkStreamAccess` has accepted. */
 export function streamPolicyOf(instance: Instance): PassthroughBackend['policy'] {
   const settings = settingsOf(instance, () => undefined);
-  const { allowSourceRange: allow, denySourceRange: deny } = settings;
-  return { sourceRanges: allow || deny ? { allow, deny } : undefined, endpoints: endpointOptionsOf(settings, false) };
+  return { sourceRanges: sourceRangesOf(instance, settings), endpoints: endpointOptionsOf(settings, false) };
 }
 
 export interface StreamAccess {
@@ -61,6 +62,7 @@ export function checkStreamAccess(instance: Instance): StreamAccess {
     const field = annotationField(instance, allow ? 'allowSourceRange' : 'denySourceRange');
     refuse(field, `there are more than ${MAX_SOURCE_RANGES} source ranges`, { fix: 'merge them into larger networks' });
   }
+  if (problems.length === 0) publishNetworks(instance, allow, deny);
   reportUnreadRules(instance, problems);
   const [first] = problems;
   const restriction = first && { field: first.field, message: first.message, reason: 'UnsupportedValue' };

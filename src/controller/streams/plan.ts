@@ -1,5 +1,6 @@
 import { unique } from 'rendergate';
 import { publishRouteService } from '../backend/private-services.js';
+import { publishUses } from '../backend/sharing.js';
 import type { Instance } from '../common/instance.js';
 import { includesInternet } from '../common/ip-address.js';
 import type { Metered } from '../common/metering.js';
@@ -72,7 +73,9 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Stre
       instance.shared.publish('stream-host', hostKey(id, hostname), rank, { rank, title });
     }
   }
-  publishServices(instance, () => plan.splits.flatMap(({ backends }) => backends.map(({ service }) => service)));
+  const services = plan.splits.flatMap(({ backends }) => backends.map(({ service }) => service));
+  publishServices(instance, () => services);
+  publishUses(instance, services);
   instance.shared.publish('stream-plan', routeId(instance), plan);
   publishServiceUses(instance, plan, access);
 }

@@ -1,4 +1,4 @@
-import { type Fault, isCidr, rawLines, type SafeText, size } from 'rendergate';
+import { type Fault, isCidr, parseOnce, rawLines, type SafeText, size } from 'rendergate';
 import { SAME_IN_NGINX } from '../common/instance.js';
 import { hasHostBits } from '../common/ip-address.js';
 import type { ParseContext } from './annotation.js';
@@ -42,13 +42,26 @@ export function parseSize(value: string, context: ParseContext): number {
 }
 
 /** Accepts only addresses: HAProxy would open the file in `-f FILE`, and look up a name in DNS. */
-export function parseNetworks(value: string, context: ParseContext): string[] {
+/** Thousands of objects can have one long list as their default. */
+export function networksIn(value: string): {
+  networks: string[];
+  invalid?: string | undefined;
+  wide?: string | undefined;
+} {
+  return parseOnce(readNetworks, value);
+}
+
+function readNetworks(value: string): ReturnType<typeof networksIn> {
   const networks = value.split(/[\s,]+/).filter((network) => network !== '');
-  if (networks.length === 0) context.reject('contains no addresses');
-  for (const network of networks) {
-    if (!isCidr(network)) context.reject('contains an invalid IP address or CIDR range', { value: network });
-  }
+  const invalid = networks.find((network) => !isCidr(network));
   const wide = networks.find(hasHostBits);
+  return { networks, invalid, wide };
+}
+
+export function parseNetworks(value: string, context: ParseContext): string[] {
+  const { networks, invalid, wide } = networksIn(value);
+  if (networks.length === 0) context.reject('contains no addresses');
+  if (invalid !== undefined) context.reject('contains an invalid IP address or CIDR range', { value: invalid });
   if (wide !== undefined) {
     const fix = "correct the prefix length, or write the network's first address";
     const message = `${context.name} ${wide} has host bits and covers the whole network; ${fix}`;

@@ -53,6 +53,10 @@ export const selectValuesKey = (group: string, cell: string): string => joined('
 /** Whether the key's publications are ranked. */
 export const rankingKey = (group: string, cell: string, key: string): string => joined('ranking', group, cell, key);
 export const countKey = (group: string, cell: string): string => joined('count', group, cell);
+/** That count as `magnitudeOf` rounds it. */
+export const magnitudeKey = (group: string, cell: string): string => joined('magnitude', group, cell);
+/** Rounds up to a power of two. */
+export const magnitudeOf = (count: number): number => (count < 2 ? count : 2 ** (32 - Math.clz32(count - 1)));
 /** The declaration of a backend, or of a profile, that is in force. */
 export const backendKey = (name: string): string => joined('backend', name);
 export const profileKey = (name: string): string => joined('profile', name);

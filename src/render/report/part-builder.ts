@@ -75,7 +75,7 @@ export class PartBuilder {
         this.#declarations.push(JSON.stringify({ kind, owner, record: mapValues(record, withhold) }));
       if (kind === 'route') for (const { name } of record.backends) this.#backends.add(name);
       // No route names the backend of a canary.
-      if (kind === 'backend') this.#backends.add(record.name);
+      if (kind === 'backend') this.#backends.add(record.section ?? record.name);
     }
     const facts = this.#factsOf(ref, declarations);
     for (const route of facts.declared) this.#addContext(route);

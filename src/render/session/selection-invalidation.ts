@@ -1,12 +1,13 @@
 import { type Contribution, isRanked, sameText, sameWinner } from '../effects/contribution.js';
 import type { WinnerChange } from '../effects/contribution-index.js';
-import { countKey, rankingKey, selectKey, selectValuesKey } from '../protocol/keys.js';
+import { countKey, magnitudeKey, magnitudeOf, rankingKey, selectKey, selectValuesKey } from '../protocol/keys.js';
 
 export type GroupWinnerChange = WinnerChange & { readonly group: string };
 type PreviousWinner = Omit<GroupWinnerChange, 'after'>;
 
 export interface InvalidationHost {
   winner(group: string, cell: string, key: string): Contribution | undefined;
+  count(group: string, cell: string): number;
   touch(key: string): void;
 }
 
@@ -33,18 +34,23 @@ export class SelectionInvalidation {
   }
 
   settle(wave: number): void {
-    const counts = new Map<string, number>();
+    const counts = new Map<string, { group: string; cell: string; gained: number }>();
     for (const { group, cell, key, before } of this.#unsettled[wave]?.values() ?? []) {
       const after = this.host.winner(group, cell, key);
-      const counted = countKey(group, cell);
-      counts.set(counted, (counts.get(counted) ?? 0) + Number(after !== undefined) - Number(before !== undefined));
+      const counted = counts.getOrInsert(countKey(group, cell), { group, cell, gained: 0 });
+      counted.gained += Number(after !== undefined) - Number(before !== undefined);
       if (!sameWinner(before, after)) this.winnerChanges.push({ group, cell, key, before, after });
       if (isRanked(before) !== isRanked(after)) this.invalidate(rankingKey(group, cell, key));
       if (sameText(before, after)) continue;
       this.invalidate(selectKey(group, cell, key));
       this.invalidate(selectValuesKey(group, cell));
     }
-    for (const [key, difference] of counts) if (difference !== 0) this.invalidate(key);
+    for (const [key, { group, cell, gained }] of counts) {
+      if (gained === 0) continue;
+      this.invalidate(key);
+      const count = this.host.count(group, cell);
+      if (magnitudeOf(count) !== magnitudeOf(count - gained)) this.invalidate(magnitudeKey(group, cell));
+    }
     this.#unsettled[wave]?.clear();
   }
 

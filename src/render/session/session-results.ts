@@ -51,6 +51,7 @@ export class SessionResults {
     this.files = new Map(base.files);
     this.#selections = new SelectionInvalidation(plan.waves, {
       winner: (group, cell, key) => this.groups.winner(group, cell, key),
+      count: (group, cell) => this.groups.count(group, cell),
       touch,
     });
   }

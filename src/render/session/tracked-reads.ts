@@ -13,6 +13,8 @@ import {
   getKey,
   httpKey,
   listKey,
+  magnitudeKey,
+  magnitudeOf,
   presenceKey,
   selectKey,
   selectValuesKey,
@@ -99,6 +101,12 @@ export abstract class TrackedReads {
     this.authorize(group);
     this.reader.input(countKey(group, cell));
     return this.render.count(group, cell);
+  }
+
+  magnitude(group: string, cell: string): number {
+    this.authorize(group);
+    this.reader.input(magnitudeKey(group, cell));
+    return magnitudeOf(this.render.count(group, cell));
   }
 
   fetch(request: HttpRequest): string | undefined {

@@ -152,6 +152,7 @@ const REFUSING_IO: Omit<TemplateIo, 'isPresent'> = {
   select: refuse,
   selectValues: refuse,
   count: refuse,
+  magnitude: refuse,
   event: refuse,
   status: refuse,
   declareTraffic: refuse,

@@ -40,12 +40,18 @@ export function answerOf(
     return { object: objectOf(kinds, listener), rule: field, match, access, actions: [], backends: [], failure };
   }
   const { record } = route;
-  const declared = record.backends.map(({ name }) => first(router.index, 'backend', [name])?.record);
+  const backendOf = (name?: string): BackendRecord | undefined =>
+    name === undefined ? undefined : first(router.index, 'backend', [name])?.record;
+  const declared = record.backends.map(({ name }) => backendOf(name));
   const backends = record.backends.map(({ name, weight = 1, failure }, at) => ({
-    name,
+    name: declared[at]?.section ?? name,
     service: declared[at]?.service,
     weight,
-    failure: failure ?? refusalOf(declared[at], requests, record, listener?.record) ?? declared[at]?.failure,
+    failure:
+      failure ??
+      refusalOf(declared[at], requests, record, listener?.record) ??
+      declared[at]?.failure ??
+      backendOf(declared[at]?.section)?.failure,
   }));
   const rules = <T extends AccessRule | Action>(
     of: (backend: BackendRecord) => readonly (T & { hosts?: readonly string[] | undefined })[] | undefined,

@@ -93,6 +93,8 @@ export interface RouteRecord {
 
 export interface BackendRecord {
   readonly name: string;
+  /** The `backend` section that has its servers, if that has another name. */
+  readonly section?: string;
   readonly service?: string;
   /** `hosts` restricts a rule to the routes with these hosts. */
   readonly access?: readonly (AccessRule & { readonly hosts?: readonly string[] })[];
@@ -260,6 +262,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   },
   backend: {
     name: key,
+    'section?': key,
     'service?': text,
     'access?': access,
     'failure?': failure,

@@ -22,6 +22,8 @@ interface Sections {
   use: 'route';
   shadowed: 'route';
   backend: 'backend';
+  /** By the section that has the servers of the backend. */
+  section: 'backend';
   canary: 'canary';
   fault: 'fault';
   reservation: 'reservation';
@@ -29,7 +31,7 @@ interface Sections {
   sharing: 'handoff';
 }
 
-const SECONDARY_STARTS = ['use', 'alias', 'sharing'].map((section) => section + SEPARATOR);
+const SECONDARY_STARTS = ['use', 'alias', 'sharing', 'section'].map((section) => section + SEPARATOR);
 
 /** A session's copy-on-write view of the index. */
 export class TrafficDraft {
@@ -75,7 +77,10 @@ function keysOf(declaration: Declaration): readonly string[] {
       return [record.isShadowed === true ? join('shadowed', key) : key, ...uses];
     }
     case 'backend':
-      return [join(kind, record.name, owner)];
+      return [
+        join(kind, record.name, owner),
+        ...(record.section === undefined ? [] : [join('section', record.section, record.name, owner)]),
+      ];
     case 'canary':
       return [join(kind, record.entryPoint, record.table ?? '', record.host, record.path, record.pathType, owner)];
     case 'reservation':

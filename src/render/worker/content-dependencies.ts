@@ -28,7 +28,8 @@ export function contentDependencies(
 /** Keys of the instances whose publications or declarations answer the read. */
 function publishersOf(input: string, session: RenderSession): readonly string[] {
   const [kind, first = '', second = '', third = ''] = parseInputKey(input);
-  if (kind === 'values' || kind === 'count') return session.winners(first, second).map(({ owner }) => owner);
+  if (kind === 'values' || kind === 'count' || kind === 'magnitude')
+    return session.winners(first, second).map(({ owner }) => owner);
   if (kind === 'profile') return session.backendPlan.profiles.winners(first).map(({ owner }) => owner);
   const winner =
     kind === 'select' || kind === 'ranking'

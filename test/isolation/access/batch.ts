@@ -8,6 +8,7 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { gatewayClass } from '../../controller/gateway-objects.js';
 import { canTestHttp3 } from '../../http3/client.js';
 import { compatibleClassNamed, ingressClass } from '../../support/objects.js';
+import { longList } from '../customers.js';
 import { send } from '../client.js';
 import { Installation, type InstallationOptions } from '../installation.js';
 import { Network, PORTS } from '../network.js';
@@ -172,7 +173,7 @@ export class Batch {
       ...(hasOffloadedPort && { bind: { offloaded: [`${network.proxy}:8480`] } }),
       ...(ownsLimits && { sharedLimits: { port: 8446, timeoutMs: 500 } }),
       ...(hasSharedGateway && SHARED_GATEWAY_SETTING),
-      ...(defaultDenyList !== undefined && { defaultAnnotations: { [defaultDenyList]: network.outcast } }),
+      ...(defaultDenyList !== undefined && { defaultAnnotations: { [defaultDenyList]: longList(network.outcast) } }),
       jwtProviders: Object.fromEntries(providers),
       configBackend: true,
       global: { maxconn: 500 + 50 * this.#trials.length },

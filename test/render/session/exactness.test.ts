@@ -59,6 +59,24 @@ describe('a reader of publications', () => {
     expect((await render(site('b', { host: 'h1', to: 'y' }))).executed).toBe(2);
     expect(await text()).toBe('2\ny+x.\n');
   });
+
+  it('by magnitude runs only when the count crosses a power of two, in either direction', async () => {
+    const components = [CLAIM, reader("shared.magnitude('claims', 'hosts')")];
+    thread = new RenderThread(renderConfig({ components, outputs: [MAIN] }));
+    await render(SWITCH);
+    const seen: string[] = [];
+    const names = [...'abcdef'];
+    const changes = [
+      ...names.map((name) => site(name, { host: name, to: 'x' })),
+      ...names.map((name) => gone('sites', 'shop', name)),
+    ];
+    for (const change of changes) {
+      const { executed } = await render(change);
+      const readers = executed - Number(seen.length < names.length);
+      seen.push(`${(await text())?.split('\n')[0]}${'!'.repeat(readers)}`);
+    }
+    expect(seen.join(' ')).toBe('1! 2! 4! 4 8! 8 8 4! 4 2! 1! 0!');
+  });
 });
 
 describe('an object that is lifted from quarantine', () => {

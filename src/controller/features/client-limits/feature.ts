@@ -1,6 +1,7 @@
 // Rate and connection limits for each client address, and rate limits for each key.
 import type { TrafficAction } from 'rendergate';
 import type { Instance } from '../../common/instance.js';
+import { listDirectoryOf, publishNetworks } from '../../common/network-lists.js';
 import type { Limit } from '../../values/limits.js';
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
@@ -10,7 +11,10 @@ import { isShared, publishLimits } from './plan.js';
 
 export const CLIENT_LIMITS = {
   annotations: ANNOTATIONS,
-  publish: publishLimits,
+  publish(settings: Settings, instance) {
+    publishNetworks(instance, settings.limitExemptRange);
+    return publishLimits(settings, instance);
+  },
   objectPolicy(settings: Settings, instance) {
     const clientLimits = addressLimitsOf(settings, instance);
     return clientLimits && { clientLimits };
@@ -43,6 +47,10 @@ export const KEY_LIMITS = {
   isAccessNeutral: true,
 } satisfies Feature;
 
+function exemptOf({ limitExemptRange: networks }: Settings, instance: Instance): ClientLimits['exempt'] {
+  return networks && { networks, directory: listDirectoryOf(instance) };
+}
+
 function addressLimitsOf(settings: Settings, instance: Instance): ClientLimits | undefined {
   const { rateLimitRps, rateLimitRpm, connectionLimit: connections } = settings;
   if (!rateLimitRps && !rateLimitRpm && !connections) return undefined;
@@ -50,7 +58,7 @@ function addressLimitsOf(settings: Settings, instance: Instance): ClientLimits |
   return {
     rates,
     connections: connections && { max: connections.max, status: statusOf(connections) },
-    exempt: settings.limitExemptRange,
+    exempt: exemptOf(settings, instance),
     ...(rates.length > 0 &&
       isShared(settings, instance) && { isShared: true, namespace: instance.renderSubject.namespace }),
   };
@@ -61,7 +69,7 @@ function keyLimitsOf(settings: Settings, instance: Instance): ClientLimits | und
   if (!rateLimitKeyRps && !rateLimitKeyRpm) return undefined;
   return {
     rates: ratesOf(settings, rateLimitKeyRps, rateLimitKeyRpm),
-    exempt: settings.limitExemptRange,
+    exempt: exemptOf(settings, instance),
     key: rateLimitKey ?? { source: 'address' },
     isShared: isShared(settings, instance) || undefined,
     namespace: instance.renderSubject.namespace,

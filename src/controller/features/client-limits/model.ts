@@ -7,7 +7,7 @@ export type LimitKey = { source: 'header' | 'claim'; name: string } | { source: 
 export interface ClientLimits {
   rates: RateLimit[];
   connections?: { max: number; status: number } | undefined;
-  exempt?: string[] | undefined;
+  exempt?: { networks: string[]; directory: string } | undefined;
   /** Set for the limits that follow authentication. A request without the key counts under its address. */
   key?: LimitKey | undefined;
   /** All proxies count the rates together. */

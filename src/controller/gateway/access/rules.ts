@@ -1,5 +1,5 @@
 // Prints the access rules of a Gateway or ListenerSet once, for the backends of all its routes.
-import { type IfFits, type SafeText, sha256, text, unique } from 'rendergate';
+import { type IfFits, type SafeText, sha256, text, toJson, unique } from 'rendergate';
 import type { Policy } from '../../backend/model.js';
 import type { Credential, ParentRules } from '../../backend/parent-rules.js';
 import { type Instance, rejectAccessRule, silenced } from '../../common/instance.js';
@@ -10,7 +10,7 @@ import { asksForLogin, keepsPlainHttp } from '../../features/https/login.js';
 import { addToPolicy } from '../../policy/from-features.js';
 import { PARENT_FEATURES, parentKindOf, parentRank, parentSettings, parentTitleOf } from './annotations.js';
 
-/** The backends of the routes repeat the lines. This is enough for about 2,500 IPv4 ranges. */
+/** Each backend of a route repeats the lines and their declaration. This is enough for about 7,000 IPv4 ranges. */
 const MAX_LENGTH = 128 * 1024;
 
 interface Printer {
@@ -26,13 +26,13 @@ export function publishParentRules(instance: Instance, { ifFits, print }: Printe
   for (const feature of PARENT_FEATURES) addToPolicy(policy, feature.objectPolicy?.(settings, denialsOnly(instance)));
   const tlsBackend = tlsBackendOf([{ name: parent, policy }], instance.renderSubject);
   const printed = ifFits(() => print(policy, tlsBackend), { dryRun: true });
-  if (printed === undefined || String(printed).length > MAX_LENGTH) {
+  const declared = PARENT_FEATURES.flatMap((feature) => feature.accessRules?.(policy) ?? []);
+  if (printed === undefined || String(printed).length + toJson(declared).length > MAX_LENGTH) {
     const details = { fix: 'merge source ranges into larger networks', ownChangesOnly: true };
     return rejectAccessRule(instance, 'metadata.annotations', 'the access rules are too large', details);
   }
 
   const lines = withoutVariables(String(printed));
-  const declared = PARENT_FEATURES.flatMap((feature) => feature.accessRules?.(policy) ?? []);
   const [failure] = PARENT_FEATURES.flatMap((feature) => feature.failure?.(policy) ?? []);
   const credential = credentialOf(policy);
   const { sourceRanges, basicAuth } = policy;

@@ -91,7 +91,7 @@ function rejectSourceRanges(instance: IngressInstance, settings: Settings): void
   const { allowSourceRange: allow = [], denySourceRange: deny = [] } = settings;
   const field = annotationField(instance, allow.length >= deny.length ? 'allowSourceRange' : 'denySourceRange');
   rejectAccessRule(instance, field, `${allow.length + deny.length} source ranges are too many`, {
-    expected: 'about 20000 IPv4 ranges at most, divided by the number of Service ports',
+    expected: 'about 800000 IPv4 ranges at most, divided by the number of Service ports',
     fix: 'merge ranges into larger networks, or move some paths to another Ingress',
   });
 }

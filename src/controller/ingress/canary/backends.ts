@@ -3,6 +3,7 @@
 import { identifier, sha256 } from 'rendergate';
 import type { Backend, Policy, Upstream } from '../../backend/model.js';
 import { lastResortOf, MAIN_LAST_RESORT_PREFIX, serverAt } from '../../backend/servers.js';
+import { sectionSuffix } from '../../backend/sharing.js';
 import { spellingsOf } from '../../backend/trusted-headers.js';
 import type { Rank } from '../../common/cells.js';
 import { namespaceOf, ownerOf, parseRank } from '../../common/claims.js';
@@ -26,7 +27,12 @@ export function canaryKey(rank: Rank): string {
   return identifier(namespaceOf(rank), parseRank(rank).name);
 }
 
-/** What a route's entry in a map has after its backend: "|CANARY BACKEND|CANARY KEY|SESSION COOKIE", or nothing. */
+/** What a route's entry in a map has after its backend: its shared section, and its canary. */
+export function routeSuffix(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
+  return sectionSuffix(reader, backendNameAt(plan, backend)) + canaryFields(reader, plan, key, backend);
+}
+
+/** "|CANARY BACKEND|CANARY KEY|SESSION COOKIE", or nothing. */
 export function canaryFields(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
   const ref = plan.backends[backend];
   const claim = ref && canaryClaim(reader, plan.rank, key, ref);
@@ -37,7 +43,7 @@ export function canaryFields(reader: RouteReader, plan: IngressPlan, key: string
 
 /** The value of a route's entry in a map. */
 export function routeValue(reader: RouteReader, plan: IngressPlan, key: string, backend: number): string {
-  return backendNameAt(plan, backend) + canaryFields(reader, plan, key, backend);
+  return backendNameAt(plan, backend) + routeSuffix(reader, plan, key, backend);
 }
 
 /** The names that the canaries of one backend can have, each with its Service. */

@@ -12,6 +12,7 @@ import { objectKey, rejectAccessRule, SAME_IN_NGINX, silenced, warn } from '../.
 import { blocking } from '../../common/prerequisites.js';
 import { endpointOptionsOf } from '../../features/endpoints/feature.js';
 import { externalAuthOf } from '../../features/external-auth/policy.js';
+import { sourceRangesOf } from '../../features/source-ranges/feature.js';
 import { declarePassthroughHost, type PassthroughBackend } from '../../policy/connection-backends.js';
 import { restrictionsOf } from '../../policy/restrictions.js';
 import { isNginxTrue } from '../../values/basic.js';
@@ -80,7 +81,7 @@ export function writePassthroughBackends(instance: IngressInstance, printer: Pri
   const plan = refs.size > 0 && ingressPlanOf(instance);
   if (!plan) return text``;
   const settings = settingsOf(instance, plan);
-  const sourceRanges = { allow: settings.allowSourceRange, deny: settings.denySourceRange };
+  const sourceRanges = sourceRangesOf(instance, settings);
   // The Ingress's other components record the Events about its Services.
   const { budget, tryWrite, write } = backendWriter(silenced(instance), printer);
   const backends = [...refs.values()].map((ref) => {

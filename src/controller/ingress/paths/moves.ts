@@ -7,7 +7,7 @@ import { objectKey, type PlanReader } from '../../common/instance.js';
 import { pathPattern } from '../../common/path-match.js';
 import { tokensOf } from '../../common/regex.js';
 import type { RewriteStep, Snippet } from '../../features/nginx-snippets/model.js';
-import { routeValue, type RouteReader } from '../canary/backends.js';
+import { canaryFields, type RouteReader } from '../canary/backends.js';
 import { backendNameAt } from '../claims.js';
 import { contains, mayOverlap } from '../snippets/locations.js';
 import { claimOf, snippetOf } from '../snippets/server-snippets.js';
@@ -105,7 +105,8 @@ function hostMoves(reader: Reader, plan: IngressPlan, host: string, rewrites: Pa
       candidates.every(({ backend }) => backend === route.backend) &&
       candidates.some(({ match }) => contains(match, target)) &&
       !earlier.some((one) => mayHide(one, step));
-    const value = routeValue(reader, plan, route.key, route.backend);
+    // An Ingress with moves shares no section.
+    const value = backendNameAt(plan, route.backend) + canaryFields(reader, plan, route.key, route.backend);
     const markers = sources.map((backend) => `!${host};${backend}`);
     return [{ host, step, key: start + guards + patternOf(step), value, markers, isComplete }];
   });

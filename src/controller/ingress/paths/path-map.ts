@@ -3,7 +3,7 @@ import { type SafeText, text } from 'rendergate';
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { lossReason, ownerOf } from '../../common/claims.js';
 import { type Instance, type PlanReader, warn } from '../../common/instance.js';
-import { canaryFields, routeValue } from '../canary/backends.js';
+import { routeSuffix, routeValue } from '../canary/backends.js';
 import { backendNameAt, routeKey } from '../claims.js';
 import { aliasLostTo, hostRedirects } from '../hosts/aliases.js';
 import { unroutedEntries } from '../snippets/server-snippets.js';
@@ -18,7 +18,7 @@ export interface PathEntry {
   key: string;
   value: string;
   /** Follows the value. */
-  canary?: string;
+  suffix?: string;
   /** Names the entry if it is lost. */
   title?: string | SafeText;
   lostTo?: string | undefined;
@@ -54,8 +54,8 @@ export function pathEntries(instance: Reader, plan: IngressPlan): PathEntry[] {
       const lostTo = reportLoss(instance, plan, title, winnerOf(instance.shared, 'routing', 'route', key));
       // The host's table has the route. Its key would also take the path without the slash.
       if (!lostTo && isRegex && !route.exact && /.\/$/.test(route.regex ?? '')) continue;
-      const canary = canaryFields(instance, plan, key, route.backend);
-      entries.push({ key, title, value: backendNameAt(plan, route.backend), canary, lostTo });
+      const suffix = routeSuffix(instance, plan, key, route.backend);
+      entries.push({ key, title, value: backendNameAt(plan, route.backend), suffix, lostTo });
     }
   }
   return entries;

@@ -3,7 +3,7 @@
 // /docs. That entry leads to the route with the string prefix /docs if there is one, and otherwise to a redirect.
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { ownerOf } from '../../common/claims.js';
-import { canaryFields, type RouteReader } from '../canary/backends.js';
+import { routeSuffix, type RouteReader } from '../canary/backends.js';
 import { backendNameAt, isStringPrefix, routeKey } from '../claims.js';
 import { usesRegex } from './route-patterns.js';
 import type { IngressPlan, PathRule } from '../types.js';
@@ -16,8 +16,8 @@ export interface SlashEntry {
   /** The path of the exact entry, which has no trailing slash. */
   path: string;
   backend: string;
-  /** The canary's fields, which are appended to the backend in the entry's value. */
-  canary?: string;
+  /** Follows the backend in the entry's value. */
+  suffix?: string;
   /** The route that needs the entry. */
   route: PathRule;
 }
@@ -34,7 +34,7 @@ export function slashEntries(instance: RouteReader, plan: IngressPlan | undefine
   return plan.hosts
     .filter(({ host }) => !usesRegex(instance, plan.rank, host))
     .flatMap(({ host, routes }) => entriesOfHost(instance, plan, host, routes))
-    .filter(({ host, path, backend, canary = '' }) => (room -= `=${host}${path} ${backend}${canary}\n`.length) >= 0);
+    .filter(({ host, path, backend, suffix = '' }) => (room -= `=${host}${path} ${backend}${suffix}\n`.length) >= 0);
 }
 
 function entriesOfHost(instance: RouteReader, plan: IngressPlan, host: string, routes: PathRule[]): SlashEntry[] {
@@ -58,8 +58,8 @@ function entriesOfHost(instance: RouteReader, plan: IngressPlan, host: string, r
     if (!route.needsSlash) {
       const isShadowed = needsSlash(`${path}/`) && !winner(path, true);
       if (!isShadowed) return [];
-      const canary = canaryFields(instance, plan, routeKey(host, route), route.backend);
-      return [{ host, path, route, backend: backendNameAt(plan, route.backend), canary }];
+      const suffix = routeSuffix(instance, plan, routeKey(host, route), route.backend);
+      return [{ host, path, route, backend: backendNameAt(plan, route.backend), suffix }];
     }
     // No redirect is added if a route serves /docs. An exact /docs/ also leaves the entry to a prefix /docs/.
     const isTaken = winner(path, true) ?? winner(path) ?? (route.exact ? winner(route.path) : undefined);

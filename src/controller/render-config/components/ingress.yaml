@@ -39,7 +39,7 @@ paths:
   kind: map
   templateFile: ingress/paths/paths-map.eta
   consumes: [routing]
-  optionalConsumes: [passthrough, shared-hosts]
+  optionalConsumes: [passthrough, shared-hosts, backend-claims]
   effects: [recordEvent, declareTraffic]
 regex:
   sources: [ingresses]
@@ -54,6 +54,7 @@ regex:
     - $.metadata.annotations['nginx.ingress.kubernetes.io/server-snippet']
   templateFile: ingress/paths/regex-map.eta
   consumes: [routing]
+  optionalConsumes: [backend-claims]
 zones:
   sources: [services]
   whenAnySetting: [zoneAwareRouting]
@@ -89,13 +90,21 @@ canary-patterns:
     - $.metadata.annotations['nginx.ingress.kubernetes.io/canary-by-header-pattern']
   templateFile: ingress/canary/patterns.eta
   consumes: [routing]
+backend-claims:
+  sources: [ingresses]
+  group: backend-claims
+  kind: haproxy
+  templateFile: proxy/claims.eta
+  consumes: [routing]
+  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones, shared-tls, passthrough]
+  effects: [publishValue]
 backends:
   sources: [ingresses]
   group: backends
   kind: haproxy
   templateFile: proxy/backends.eta
   consumes: [routing]
-  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones, shared-tls]
+  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones, shared-tls, backend-claims]
   effects: [backendPlan, recordEvent, declareTraffic]
 passthrough:
   sources: [ingresses]
@@ -125,7 +134,7 @@ passthrough-backends:
     - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
   templateFile: proxy/passthrough-backends.eta
   consumes: [routing, passthrough]
-  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones]
+  optionalConsumes: [routes, cluster-addresses, reference-grant, proxy-zones, backend-claims]
   effects: [recordEvent, declareTraffic]
 host-certificates:
   sources: [ingresses]

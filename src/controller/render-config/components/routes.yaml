@@ -7,6 +7,15 @@ httproute:
   consumes: [gateways, listener-index]
   optionalConsumes: [host-adoption, host-claims, host-wildcards, listener-sets, foreign-policies, reference-grant]
   effects: [publishValue, recordEvent, statusPatch, declareTraffic]
+route-backend-claims:
+  sources: [httproutes, grpcroutes, tlsroutes, tcproutes]
+  requires: [gatewayclasses, gateways]
+  group: backend-claims
+  kind: haproxy
+  templateFile: proxy/claims.eta
+  consumes: [routes, gateways, parent-rules]
+  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones]
+  effects: [publishValue]
 httproute-backends:
   sources: [httproutes, grpcroutes]
   requires: [gatewayclasses, gateways]
@@ -14,7 +23,7 @@ httproute-backends:
   kind: haproxy
   templateFile: proxy/backends.eta
   consumes: [routes, gateways, parent-rules]
-  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones]
+  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones, backend-claims]
   effects: [backendPlan, recordEvent, declareTraffic]
 # In the group of Gateways, which every route reads.
 backend-tls:
@@ -56,6 +65,7 @@ httproute-index:
   kind: map
   templateFile: routes/index.eta
   consumes: [routes]
+  optionalConsumes: [backend-claims]
   effects: [recordEvent]
 httproute-patterns:
   sources: [httproutes, grpcroutes]
@@ -64,4 +74,5 @@ httproute-patterns:
   kind: map
   templateFile: routes/patterns.eta
   consumes: [routes]
+  optionalConsumes: [backend-claims]
   effects: [recordEvent]

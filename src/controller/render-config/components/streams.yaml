@@ -38,7 +38,7 @@ stream-backends:
   kind: haproxy
   templateFile: streams/backends.eta
   consumes: [routes, parent-rules]
-  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones]
+  optionalConsumes: [cluster-addresses, reference-grant, proxy-zones, backend-claims]
   effects: [backendPlan, recordEvent, declareTraffic]
 tcp-backends:
   sources: [services]
