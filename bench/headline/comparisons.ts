@@ -38,6 +38,7 @@ export const COMPARISONS: readonly Comparison[] = [
   { peer: 'traefik', figure: 'endpoint', size: 3_000, atMost: AHEAD },
   { peer: 'traefik', figure: 'delete', size: 3_000, atMost: AHEAD },
   { peer: 'traefik', figure: 'cpu', size: 3_000, atMost: AHEAD },
+  { peer: 'traefik', figure: 'lone-cpu', size: 3_000 },
   { peer: 'traefik', figure: 'proxy-start', size: 3_000, atMost: 1.5 },
   { peer: 'traefik', figure: 'server-start', size: 3_000 },
   { peer: 'traefik', figure: 'idle-cpu', size: 3_000 },

@@ -1,4 +1,5 @@
-import { controllerSuite, downloadGatewayCrds, type Suites } from './suite.js';
+import { figuresOf, rowName, SHAPE_NAMES, type ShapeName } from '../shapes/names.js';
+import { controllerSuite, downloadGatewayCrds, type Suite, type Suites } from './suite.js';
 
 const CLUSTER_ROWS = ['resident-3000', 'resident-10000'];
 
@@ -63,8 +64,17 @@ const FAILOVER_ROWS = ['failover-failed', 'failover-slow', 'failover-failed-open
 
 const ZONE_ROWS = ['zones-requests-leaving', 'zones-throughput'];
 
+function shapeSuite(shape: ShapeName): Suite {
+  return {
+    rows: figuresOf(shape).map((figure) => rowName(shape, figure)),
+    isolated: true,
+    run: async () => (await import('../shapes/rows.js')).shapeRows(shape),
+  };
+}
+
 /** Counts, memory and growth that take too long for the default run. `--long` runs them. */
 export const LONG_SUITES: Suites = {
+  ...Object.fromEntries(SHAPE_NAMES.map((shape) => [`shape-${shape}`, shapeSuite(shape)])),
   live: {
     rows: LIVE_ROWS,
     isolated: true,
