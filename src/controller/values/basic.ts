@@ -8,6 +8,8 @@ export const BOOLEAN = '"true" or "false"';
 export const NETWORKS = 'IP addresses or CIDR ranges, separated by commas or spaces';
 export const SIZE = 'a whole number of bytes, optionally followed by k, m or g';
 
+const MAX_SHORT_LIST = 200;
+
 export function parseText(value: string): string {
   return value;
 }
@@ -42,13 +44,13 @@ export function parseSize(value: string, context: ParseContext): number {
 }
 
 /** Accepts only addresses: HAProxy would open the file in `-f FILE`, and look up a name in DNS. */
-/** Thousands of objects can have one long list as their default. */
+/** Thousands of objects can have one long list as their default. The short lists of others must not displace its result. */
 export function networksIn(value: string): {
   networks: string[];
   invalid?: string | undefined;
   wide?: string | undefined;
 } {
-  return parseOnce(readNetworks, value);
+  return value.length > MAX_SHORT_LIST ? parseOnce(readNetworks, value) : readNetworks(value);
 }
 
 function readNetworks(value: string): ReturnType<typeof networksIn> {

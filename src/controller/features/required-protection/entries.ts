@@ -1,5 +1,5 @@
 // The setting requiredProtection (docs/guides/required-protection.md), as a list in which the first match decides.
-import { type RefusedRequests, sortBy } from 'rendergate';
+import { parseOnce, type RefusedRequests, sortBy, unique } from 'rendergate';
 import { includesHost } from '../../common/hostnames.js';
 import type { ExtraContext } from '../../common/settings.js';
 
@@ -17,16 +17,31 @@ export function specificityOf(host: string): number {
  * @param hosts Leaves out the entries that overlap none of these.
  */
 export function entriesOf({ requiredProtection = {} }: ExtraContext, hosts = ['*']): RefusedRequests[] {
-  const { hosts: listed = [], except = [] } = requiredProtection;
-  const overlaps = overlapTest(hosts);
-  const exceptions = except
-    .filter((entry) => overlaps(entry.includes('/') ? entry.slice(0, entry.indexOf('/')) : entry))
-    .map((entry): RefusedRequests => {
-      const [host = '', ...elements] = entry.split('/').filter(Boolean);
-      return { host, path: elements.length > 0 ? `/${elements.join('/')}/` : undefined, isExempt: true };
-    });
-  const all = [...exceptions, ...listed.filter(overlaps).map((host) => ({ host }))];
-  return sortBy(all, ({ host }) => -specificityOf(host));
+  const { entries, places } = parseOnce(listEntries, requiredProtection);
+  if (hosts.some((host) => host.startsWith('*'))) {
+    const overlaps = overlapTest(hosts);
+    return entries.filter(({ host }) => overlaps(host));
+  }
+  const patterns = hosts.flatMap((host) => [
+    host,
+    '*',
+    ...[...host.matchAll(/\./g)].map(({ index }) => `*${host.slice(index)}`),
+  ]);
+  const found = unique(patterns).flatMap((pattern) => (Object.hasOwn(places, pattern) && places[pattern]) || []);
+  return sortBy(found).flatMap((place) => entries[place] ?? []);
+}
+
+/** `places` has the indexes in `entries` of each host or wildcard. */
+function listEntries({ hosts = [], except = [] }: NonNullable<ExtraContext['requiredProtection']>): {
+  entries: RefusedRequests[];
+  places: Partial<Record<string, number[]>>;
+} {
+  const exceptions = except.map((entry): RefusedRequests => {
+    const [host = '', ...elements] = entry.split('/').filter(Boolean);
+    return { host, path: elements.length > 0 ? `/${elements.join('/')}/` : undefined, isExempt: true };
+  });
+  const entries = sortBy([...exceptions, ...hosts.map((host) => ({ host }))], ({ host }) => -specificityOf(host));
+  return { entries, places: Object.groupBy(entries.keys(), (place) => entries[place]?.host ?? '') };
 }
 
 /** The entries that decide about these hosts. Empty if none of them refuses anything. */
