@@ -1,12 +1,14 @@
 import { createHash } from 'node:crypto';
 import type { Logger } from 'pino';
 import { type CheckFile, type CheckOutcome, versionOf } from '../check/checker.js';
+import type { AuditedOutput } from '../check/passed-certificates.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
 import { verdictKey } from '../check/verdict-cache.js';
 import type { Fallback } from '../dataplane/fallback/fallback.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { AdaptiveTimeout } from '../util/adaptive-timeout.js';
 import { messageOf } from '../util/system-error.js';
+import { AuditCoverage } from './audit-coverage.js';
 import type { Checked, CheckOptions } from './check-render.js';
 import type { Role } from './role.js';
 
@@ -23,12 +25,11 @@ export interface AuditOptions extends Omit<CheckOptions, 'host'> {
   readonly onFailed: () => void;
 }
 
-interface Output {
-  readonly files: readonly CheckFile[];
+interface Output extends AuditedOutput {
   readonly hash: string;
 }
 
-/** The pause after a full check, as a multiple of its duration: audits run a tenth of the time at most. */
+/** The pause after an audit, as a multiple of a full check's duration. So audits run a tenth of the time at most, and cheaper ones no more often. */
 const PAUSE_FACTOR = 9;
 const MIN_PAUSE_MS = 5_000;
 /** A standby waits this many pauses, in which the leader can end its own pause and audit the same output. */
@@ -37,10 +38,16 @@ const STANDBY_PAUSES = 2;
 const TIMEOUT_FACTOR = 10;
 
 const PLAN: PlannedCheck = { scope: 'full', reason: 'audit' };
+const PART: PlannedCheck = { scope: 'text', reason: 'audit' };
 
-/** Checks the newest accepted output in full, in the background (docs/concepts/checks.md#the-audit). Outputs in between are skipped. */
+/** Checks all of the newest accepted output, in the background (docs/concepts/checks.md#the-audit). Outputs in between are skipped. */
 export class Audit {
   readonly #timeout: AdaptiveTimeout;
+  readonly #coverage: AuditCoverage;
+  /** The duration of the last full check that passed. */
+  #fullMs = 0;
+  /** The last verdict is another server's, which a leader does not build on. */
+  #hasAdopted = false;
   #acceptedDigest: string | undefined;
   #verifiedDigest: string | undefined;
   #verifiedOutput: string | undefined;
@@ -51,6 +58,7 @@ export class Audit {
   #leads = false;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> | undefined;
+  #runningDigest: string | undefined;
   #cancel = new AbortController();
   #problem: string | undefined;
   #isClosed = false;
@@ -59,11 +67,12 @@ export class Audit {
   /** The term in which this replica leads, and the last one in which it saved a fallback. */
   #term: AbortSignal | undefined;
   #savedIn: AbortSignal | undefined;
-  /** Saves the accepted output as the fallback. Set between `accepted` and `published`. */
-  #saveAccepted: (() => void) | undefined;
+  /** Keeps what a full check has shown of the accepted output. Set between `accepted` and `published`. */
+  #keepAccepted: (() => void) | undefined;
 
   constructor(private readonly options: AuditOptions) {
     this.#timeout = new AdaptiveTimeout(options.timeoutMs);
+    this.#coverage = new AuditCoverage(options.checker);
   }
 
   /** Set while the accepted output fails a full check, or the last audit gave no verdict. */
@@ -86,29 +95,36 @@ export class Audit {
     this.#term = role.leads && fallback !== undefined ? role.signal : undefined;
     if (isFull) {
       this.#isScoped = isWidened(checked.plan);
-      this.#timeout.succeeded(checked.outcome.durationMs);
+      this.#passedInFull(checked.outcome.durationMs);
       this.#pauseAfter(checked.outcome.durationMs);
     }
     if (isVerified) {
-      this.#cancel.abort();
+      // An audit of an output that is already verified is the rare full one.
+      if (isFull || digest !== this.#runningDigest) this.#cancel.abort();
       this.#verified(digest);
     }
     this.#schedule();
     await host.request('auditAccepted', { isVerified });
-    if (this.#term === undefined) return;
-    if (!this.#isScoped) fallback?.clear(this.#term);
-    else if (isFull) {
-      const files = await checked.files();
-      const term = this.#term;
-      this.#savedIn = term;
-      this.#saveAccepted = () => fallback?.save(files, term);
-    }
+    if (this.#isScoped && isFull) await this.#noteFull(checked);
+    else if (!this.#isScoped && this.#term !== undefined) fallback?.clear(this.#term);
   }
 
-  /** The accepted output has been published, or could not be. Writing the fallback earlier would have delayed that. */
+  async #noteFull({ render, files }: Checked): Promise<void> {
+    const { host, fallback } = this.options;
+    const output = { files: await files(), settings: await host.request('auditSettings', { render }) };
+    const term = this.#term;
+    this.#savedIn = term ?? this.#savedIn;
+    this.#keepAccepted = () => {
+      if (term !== undefined) fallback?.save(output.files, term);
+      this.#coverage.passedInFull(output.files, this.#coverage.partOf(output, true).proofs);
+      this.#schedule();
+    };
+  }
+
+  /** The accepted output has been published, or could not be. Writing the fallback or hashing the certificates earlier would have delayed that. */
   published(): void {
-    this.#saveAccepted?.();
-    this.#saveAccepted = undefined;
+    this.#keepAccepted?.();
+    this.#keepAccepted = undefined;
   }
 
   /** Every check is full until the new checker has passed an accepted output, so its first audit does not wait. */
@@ -119,8 +135,13 @@ export class Audit {
   #schedule(): void {
     clearTimeout(this.#timer);
     if (!this.#isNeeded) this.#waitingSince = undefined;
-    if (!this.#isNeeded || this.#running !== undefined) return;
+    if (this.#running !== undefined) return;
     const now = performance.now();
+    if (!this.#isNeeded) {
+      const { fullDueAt = now } = this.#coverage;
+      if (fullDueAt > now) this.#timer = setTimeout(() => this.#schedule(), fullDueAt - now).unref();
+      return;
+    }
     this.#waitingSince ??= now;
     const dueAt = this.#reliesOnLeader ? this.#waitingSince + STANDBY_PAUSES * this.#pauseMs : this.#notBefore;
     this.#timer = setTimeout(() => void this.run(), Math.max(0, dueAt - now)).unref();
@@ -137,6 +158,7 @@ export class Audit {
     const digest = this.#acceptedDigest;
     if (this.#running === undefined && digest !== undefined && this.#isNeeded) {
       this.#cancel = new AbortController();
+      this.#runningDigest = digest;
       this.#running = this.#audit(digest, this.#cancel.signal)
         .catch((error: unknown) => this.#noVerdict(messageOf(error).split('\n')[0] ?? ''))
         .finally(() => {
@@ -160,11 +182,18 @@ export class Audit {
     const { doubt } = this.options.policy;
     if (this.#isClosed || !this.#isScoped || !this.options.host.rooted || doubt === 'audit-failed') return false;
     const isNewLeader = this.#term?.aborted === false && this.#term !== this.#savedIn;
-    return isNewLeader || doubt === 'checker-changed' || this.#acceptedDigest !== this.#verifiedDigest;
+    if (isNewLeader || doubt === 'checker-changed') return true;
+    return this.#acceptedDigest !== this.#verifiedDigest || this.#coverage.isFullDue;
+  }
+
+  #passedInFull(durationMs: number): void {
+    this.#fullMs = durationMs;
+    this.#hasAdopted = false;
+    this.#timeout.succeeded(durationMs);
   }
 
   #pauseAfter(durationMs: number): void {
-    this.#pauseMs = Math.max(MIN_PAUSE_MS, durationMs * PAUSE_FACTOR);
+    this.#pauseMs = Math.max(MIN_PAUSE_MS, Math.max(durationMs, this.#fullMs) * PAUSE_FACTOR);
     this.#notBefore = performance.now() + this.#pauseMs;
   }
 
@@ -172,7 +201,6 @@ export class Audit {
     const started = performance.now();
     let isAdopted = false;
     try {
-      await this.options.host.request('auditBegin', null);
       const output = await this.#readOutput();
       isAdopted = await this.#adopt(digest, output, signal);
       if (!isAdopted) await this.#check(digest, output, signal);
@@ -188,45 +216,73 @@ export class Audit {
     if (!hasPassed || !this.#reliesOnLeader || signal.aborted) return false;
     const ended = host.request('auditEnd', { result: 'passed' });
     log.info({ digest, by: 'another server' }, 'audit passed');
+    this.#hasAdopted = true;
+    this.#coverage.passedElsewhere();
     this.#verified(digest);
     await ended;
     return true;
   }
 
-  async #check(digest: string, { files, hash }: Output, signal: AbortSignal): Promise<void> {
-    const { host, checker, verdicts } = this.options;
-    const key = verdictKey(checker, digest, PLAN);
+  async #check(digest: string, output: Output, signal: AbortSignal): Promise<void> {
+    const { files, hash } = output;
+    const part = this.#coverage.partOf(output, this.#hasAdopted && this.#leads);
+    const { outcome, skipped } = await this.#verdict(digest, files, part.files, signal);
+    if (outcome.kind === 'passed') this.#verifiedOutput = hash;
+    if (outcome.kind === 'passed' && !signal.aborted) {
+      if (skipped > 0) this.#coverage.passedInPart(part.proofs);
+      else {
+        this.#coverage.passedInFull(files, part.proofs);
+        this.#passedInFull(outcome.durationMs);
+      }
+    }
+    // Sent first, so that the thread has the result before the reconcile that follows from it.
+    const ended = this.options.host.request('auditEnd', { result: signal.aborted ? 'unavailable' : outcome.kind });
+    if (!signal.aborted) this.#conclude(digest, outcome, files, skipped);
+    await ended;
+  }
+
+  /** A refusal always comes from the whole output, and only that verdict is cached. */
+  async #verdict(
+    digest: string,
+    whole: readonly CheckFile[],
+    part: readonly CheckFile[],
+    signal: AbortSignal,
+  ): Promise<{ readonly outcome: CheckOutcome; readonly skipped: number }> {
+    const { checker, verdicts } = this.options;
     const timeoutMs = this.#timeout.ms * TIMEOUT_FACTOR;
-    const request = { files: () => Promise.resolve(files), lane: 'audit', plan: PLAN, timeoutMs, signal } as const;
+    const check = (files: readonly CheckFile[], plan: PlannedCheck): Promise<CheckOutcome> =>
+      checker.check({ files: () => Promise.resolve(files), lane: 'audit', plan, timeoutMs, signal });
+    const key = verdictKey(checker, digest, PLAN);
     const known = verdicts.get(key);
     // A known refusal is checked again, so that the metrics count it.
-    const outcome = known?.kind === 'passed' ? known : await checker.check(request);
+    if (known?.kind === 'passed' && !this.#coverage.isFullDue) return { outcome: known, skipped: 0 };
+    const ofPart = part === whole ? undefined : await check(part, PART);
+    if (ofPart !== undefined && ofPart.kind !== 'refused')
+      return { outcome: ofPart, skipped: whole.length - part.length };
+    const outcome = await check(whole, PLAN);
     verdicts.put(key, outcome);
-    if (outcome.kind === 'passed') this.#verifiedOutput = hash;
-    // Sent first, so that the thread has the result before the reconcile that follows from it.
-    const ended = host.request('auditEnd', { result: signal.aborted ? 'unavailable' : outcome.kind });
-    if (!signal.aborted) this.#conclude(digest, outcome, files);
-    await ended;
+    return { outcome, skipped: 0 };
   }
 
   /** The digest of a render depends on its thread, so replicas compare the text. */
   async #readOutput(): Promise<Output> {
     const { host, checker } = this.options;
+    const settings = await host.request('auditBegin', null);
     const files: CheckFile[] = [];
     const hash = createHash('sha256').update(await versionOf(checker));
     for (;;) {
       const page = await host.request('auditFiles', null);
-      if (page.length === 0) return { files, hash: hash.digest('hex') };
+      if (page.length === 0) return { files, settings, hash: hash.digest('hex') };
       for (const { name, text } of page) hash.update(`\0${name}\0${text.length}\0`).update(text);
       files.push(...page);
     }
   }
 
-  #conclude(digest: string, outcome: CheckOutcome, files: readonly CheckFile[]): void {
+  /** @param skipped The number of certificates that were left out. */
+  #conclude(digest: string, outcome: CheckOutcome, files: readonly CheckFile[], skipped: number): void {
     switch (outcome.kind) {
       case 'passed':
-        this.#timeout.succeeded(outcome.durationMs);
-        this.options.log.info({ digest, durationMs: Math.round(outcome.durationMs) }, 'audit passed');
+        this.options.log.info({ digest, durationMs: Math.round(outcome.durationMs), skipped }, 'audit passed');
         this.#saveFallback(files);
         return this.#verified(digest);
       case 'refused':

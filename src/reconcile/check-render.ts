@@ -12,6 +12,7 @@ export interface CheckOptions {
 }
 
 export interface Checked {
+  readonly render: number;
   readonly plan: PlannedCheck;
   readonly outcome: CheckOutcome;
   /** Available until the render is released. */
@@ -30,7 +31,7 @@ export async function checkRender(
   const files = () => (fetched ??= host.request('checkFiles', { render, scope: plan.scope }));
   const outcome = verdicts.get(key) ?? (await checker.check({ ...request, files }));
   verdicts.put(key, outcome);
-  return { plan, outcome, files };
+  return { render, plan, outcome, files };
 }
 
 export function traceRefusal(

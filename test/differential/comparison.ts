@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Checker, CheckFile } from '../../src/check/checker.js';
+import { NO_PROOFS, type Proofs, withoutPassedCertificates } from '../../src/check/passed-certificates.js';
 import type { RenderHost } from '../../src/render/host/render-host.js';
 import type { CheckPlan, CheckScope } from '../../src/render/protocol/check-scope.js';
 import type { TracedFault } from '../../src/render/protocol/messages.js';
@@ -31,6 +32,33 @@ export async function compareChecks(host: RenderHost, checker: Checker, render: 
   throw new Difference(
     [`scope ${plan.scope} (${plan.reason}) ${summary}`, describe('scoped', scoped), describe('full', full)].join('\n'),
   );
+}
+
+/** What an audit keeps of a render that has passed. */
+export async function proofsOf(host: RenderHost, checker: Checker, render: number): Promise<Proofs> {
+  return (await auditOf(host, checker, render, NO_PROOFS)).proofs;
+}
+
+/** Whether an audit leaves certificates out of the render. Then it throws Difference unless the rest gets the full check's verdict. */
+export async function compareAudit(
+  host: RenderHost,
+  checker: Checker,
+  { render, verdict }: { readonly render: number; readonly verdict: Verdict },
+  passed: Proofs,
+): Promise<boolean> {
+  const { files, whole } = await auditOf(host, checker, render, passed);
+  if (files.length === whole.length) return false;
+  const { signal } = new AbortController();
+  const { kind } = await checker.check({ files: () => Promise.resolve(files), lane: 'admission', signal });
+  if (kind === verdict) return true;
+  const [part, full] = [files, whole].map((list) => list.map(describeFile).join('\n'));
+  throw new Difference(`the audit wrongly ${kind}\n=== audit\n${part}\n=== full\n${full}`);
+}
+
+async function auditOf(host: RenderHost, checker: Checker, render: number, passed: Proofs) {
+  const whole = await host.request('files', { render });
+  const settings = await host.request('auditSettings', { render });
+  return { whole, ...withoutPassedCertificates({ files: whole, settings }, checker.identity, passed) };
 }
 
 /** Throws Difference unless each member of a shared check that has passed passes a full check alone. */

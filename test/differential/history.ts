@@ -1,10 +1,11 @@
 import type { Checker } from '../../src/check/checker.js';
+import { NO_PROOFS } from '../../src/check/passed-certificates.js';
 import { RenderHost } from '../../src/render/host/render-host.js';
 import { refKey } from '../../src/render/protocol/keys.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { renderReview } from '../support/rooted-host.js';
-import { compareChecks, requirePassAlone } from './comparison.js';
+import { compareAudit, compareChecks, proofsOf, requirePassAlone } from './comparison.js';
 import type { RenderPath, Tally } from './tally.js';
 import type { Workload } from './workload.js';
 
@@ -13,6 +14,9 @@ export class History {
   readonly #host: RenderHost;
   readonly #accepted = new Map<string, ObjectChange>();
   #ledgerNumber = 0;
+  /** Of an accepted output. As in a server, that can be older than the accepted root. */
+  #proofs = NO_PROOFS;
+  #acceptedOutputs = 0;
 
   constructor(
     private readonly workload: Workload,
@@ -109,6 +113,7 @@ export class History {
     const passes = reply.unchanged || (await this.#passes(reply.render, 'reconcile', changes));
     if (passes) {
       await this.#host.accept(reply.render);
+      if (this.#acceptedOutputs++ % 2 === 0) this.#proofs = await proofsOf(this.#host, this.checker, reply.render);
       for (const change of changes) this.#accepted.set(refKey(change), change);
     } else {
       const restored = changes.map((change) => this.#accepted.get(refKey(change)) ?? { ...change, text: undefined });
@@ -120,6 +125,7 @@ export class History {
 
   async #passes(render: number, path: RenderPath, changes: readonly ObjectChange[]): Promise<boolean> {
     const { plan, verdict, faults, isReduced } = await compareChecks(this.#host, this.checker, render);
+    if (await compareAudit(this.#host, this.checker, { render, verdict }, this.#proofs)) this.tally.addAudit(verdict);
     const changed = new Set(changes.map(refKey));
     const blamesOther = faults.some(({ object }) => object !== undefined && !changed.has(refKey(object)));
     this.tally.add({ ...plan, workload: this.workload.name, path, verdict, isReduced, blamesOther });

@@ -16,6 +16,8 @@ export interface Observation extends CheckPlan {
   readonly blamesOther: boolean;
 }
 
+const AUDITED = 'audit without passed certificates';
+
 /** A run proves little unless it has both verdicts in each of these rows. */
 const REQUIRED = [
   'scope: shipped, change',
@@ -23,6 +25,7 @@ const REQUIRED = [
   'scope: permissive, text',
   'smaller than the full files: change',
   'smaller than the full files: text',
+  AUDITED,
   ...PATHS.map((path) => `path: ${path}`),
 ];
 const BLAMES_OTHER = 'unchanged object blamed: change';
@@ -40,6 +43,14 @@ export class Tally {
       if (isReduced) labels.push(`smaller than the full files: ${scope}`);
       if (blamesOther) labels.push(`unchanged object blamed: ${scope}`);
     }
+    this.#count(labels, verdict);
+  }
+
+  addAudit(verdict: Verdict): void {
+    this.#count([AUDITED], verdict);
+  }
+
+  #count(labels: readonly string[], verdict: Verdict): void {
     for (const label of labels) {
       const row = this.#rows.get(label) ?? { passed: 0, refused: 0 };
       row[verdict]++;

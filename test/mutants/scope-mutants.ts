@@ -109,7 +109,7 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
   {
     what: 'scope: new TLS settings do not widen the check',
     file: 'render/scope/plan-check.js',
-    find: 'before.tlsSettings !== after.tlsSettings',
+    find: 'before.tlsSettings.common !== after.tlsSettings.common',
     replace: 'false',
     scenario: 'tls-settings',
     seed: 1001,

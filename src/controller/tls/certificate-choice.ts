@@ -41,7 +41,7 @@ export function covers({ names }: Candidate, host: string): boolean {
   return hasName(names, host) || hasName(names, wildcardOf(host));
 }
 
-function hasName(names: readonly string[], name: string): boolean {
+export function hasName(names: readonly string[], name: string): boolean {
   return names.length <= MAX_SEARCHED_NAMES ? names.includes(name) : Object.hasOwn(parseOnce(indexOf, names), name);
 }
 

@@ -30,3 +30,10 @@ export interface CheckPlan {
    */
   readonly digest?: string;
 }
+
+/** If these are equal for two outputs, a crt-list entry that loads in one loads in the other. */
+export interface CertificateSettings {
+  readonly common: string;
+  /** For each crt-list in a directory, the lines that load only such lists. */
+  readonly byList: readonly (readonly [list: string, lines: readonly string[]])[];
+}

@@ -36,9 +36,10 @@ export class AuditedRoots {
     this.renderer.quarantine.fallback = undefined;
   }
 
-  begin(): void {
+  begin(): Outputs | undefined {
     const root = this.#latest;
     this.#pinned = root && { root, files: checkedFiles(root.outputs) };
+    return root?.outputs;
   }
 
   nextFiles(): readonly FlatFile[] {

@@ -2,9 +2,10 @@ import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { type CheckSettings, USUAL_COMMAND } from '../../config/render-config.js';
 import { flatFiles, type Outputs, outputsDigest } from '../output/output-tree.js';
-import type { CheckPlan, CheckScope, ScopeReason } from '../protocol/check-scope.js';
+import type { CertificateSettings, CheckPlan, CheckScope, ScopeReason } from '../protocol/check-scope.js';
 import type { CheckFinding } from '../protocol/finding.js';
 import type { FlatFile } from '../protocol/outputs.js';
+import { layoutOf } from './layout.js';
 import { outputsOfChanges } from './partial-outputs.js';
 import { planCheck, type PlannedCheck } from './plan-check.js';
 import type { ReducedOutput } from './reduced-output.js';
@@ -82,6 +83,13 @@ export class CheckPlanner {
     const plan = { scope: 'change', reason: 'alone', digest: outputsDigest(partial) } as const;
     this.#plans.set(render, { ...plan, partial });
     return plan;
+  }
+
+  /** Null if the outputs have no index, or a line that can reach any file. */
+  certificateSettings(outputs: Outputs): CertificateSettings | null {
+    if (this.#accepted === undefined || this.#isIndependent) return null;
+    const { needsFull, tlsSettings } = layoutOf(this.#accepted.index.advance(outputs).index);
+    return needsFull === undefined ? tlsSettings : null;
   }
 
   files(render: CheckedRender, scope: CheckScope): readonly FlatFile[] {

@@ -1,6 +1,6 @@
 import { wordSet } from '../../haproxy/keywords.js';
 import { MAIN_FILE } from '../../config/render-config.js';
-import type { ScopeReason } from '../protocol/check-scope.js';
+import type { CertificateSettings, ScopeReason } from '../protocol/check-scope.js';
 import type { ScopeIndex } from './scope-index.js';
 import { sectionsNamedBy } from './spoe.js';
 import type { UnitFacts } from './unit-facts.js';
@@ -15,8 +15,7 @@ export interface Layout {
   readonly needsFull: ScopeReason | undefined;
   /** Why no section can be left out. */
   readonly needsText: ScopeReason | undefined;
-  /** If this is equal for two outputs, a crt-list entry that loads in one loads in the other. */
-  readonly tlsSettings: string;
+  readonly tlsSettings: CertificateSettings;
   /** The file descriptors that `global` leaves for health checks. */
   readonly spareDescriptors: number;
 }
@@ -90,13 +89,18 @@ function isSeparable(index: ScopeIndex, shared: readonly Unit[]): boolean {
   return true;
 }
 
-function tlsSettingsOf({ units }: ScopeIndex, shared: readonly Unit[], facts: readonly UnitFacts[]): string {
-  // A changed `bind` line leads to scope `text`, which has the crt-lists of directories in full.
-  const lines = facts
-    .flatMap(({ tlsSettings }) => tlsSettings)
-    .filter(({ crtLists }) => crtLists.length === 0 || !crtLists.every((path) => units.crtListDirectoryOf(path)))
-    .map(({ line }) => line);
+function tlsSettingsOf(
+  { units }: ScopeIndex,
+  shared: readonly Unit[],
+  facts: readonly UnitFacts[],
+): CertificateSettings {
+  const lines: string[] = [];
+  const byList = new Map<string, string[]>();
+  for (const { line, crtLists } of facts.flatMap(({ tlsSettings }) => tlsSettings)) {
+    if (crtLists.length === 0 || !crtLists.every((path) => units.crtListDirectoryOf(path))) lines.push(line);
+    else for (const list of crtLists) byList.getOrInsert(list, []).push(line);
+  }
   // A disabled proxy skips part of the TLS setup, and any change of the shared text can enable it.
   const hasDisabled = lines.some((line) => /^\W*disabled/.test(line));
-  return (hasDisabled ? shared.map(({ text }) => text) : lines).join('\n');
+  return { common: (hasDisabled ? shared.map(({ text }) => text) : lines).join('\n'), byList: [...byList] };
 }

@@ -23,7 +23,8 @@ export function planCheck(base: ScopeIndex, outputs: Outputs, hasRawLines = fals
   const after = layoutOf(index);
   const needsFull = after.needsFull ?? before.needsFull;
   if (needsFull !== undefined) return { scope: 'full', reason: needsFull };
-  if (before.tlsSettings !== after.tlsSettings) return { scope: 'full', reason: 'tls-settings' };
+  // Any other changed `bind` line leads to scope `text`, which has the crt-lists of directories in full.
+  if (before.tlsSettings.common !== after.tlsSettings.common) return { scope: 'full', reason: 'tls-settings' };
 
   const changed = new Set([...changes.removed, ...changes.added].map(({ id }) => id));
   const selection = new Selection(base, index);

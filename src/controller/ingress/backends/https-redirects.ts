@@ -5,6 +5,7 @@ import { includesHost, isHost, wildcardOf } from '../../common/hostnames.js';
 import { SAME_IN_NGINX, warn } from '../../common/instance.js';
 import type { LoginRedirect } from '../../features/https/login.js';
 import { listenerCertificates } from '../../features/shared-gateway/cells.js';
+import { hasName } from '../../tls/certificate-choice.js';
 import { defaultCandidate } from '../tls/choice.js';
 import { CERTIFICATE_CELLS } from '../tls/crt-list.js';
 import type { IngressInstance, IngressPlan } from '../types.js';
@@ -65,9 +66,9 @@ export function loginRedirectOf(
     ...plan.hosts.map(({ host }) => host).filter((host) => !redirected.has(host)),
     ...(plan.aliases ?? []).filter(({ host, redirect }) => !redirect && !redirected.has(host)).map(({ name }) => name),
   ];
-  const ofDefault = defaultCandidate(instance)?.names ?? new Set<string>();
+  const ofDefault = defaultCandidate(instance)?.names ?? [];
   const hasCertificate = (name: string): boolean =>
-    ofDefault.has(name) ||
+    hasName(ofDefault, name) ||
     CERTIFICATE_CELLS.some((cell) => instance.shared.select('routing', cell, name)) ||
     listenerCertificates(instance, name) !== undefined;
   const hasHttps = (name: string): boolean =>
