@@ -74,11 +74,11 @@ const SITUATIONS: Record<string, [shared: object, users: (name: string) => objec
   ],
   'other text as passwords': [opaque({ auth: 'a\n'.repeat(500_000) }), withPassword],
   'client CAs': [opaque({ 'ca.crt': cas }), withClientCa],
-  'too many client CAs': [opaque({ 'ca.crt': root.cert.repeat(1001) }), withClientCa],
+  'too many client CAs': [opaque({ 'ca.crt': root.cert.repeat(5001) }), withClientCa],
   'revocation lists': [opaque({ 'ca.crt': root.cert, 'ca.crl': revoke(root, leaf).repeat(900) }), withClientCa],
   'backend CAs': [opaque({ 'ca.crt': issuer.cert.repeat(900) }), withBackendSecret],
   'client certificate': [typed(chain), withBackendSecret],
-  'too long a client certificate': [typed({ ...chain, 'tls.crt': leaf.cert + cas + cas }), withBackendSecret],
+  'too long a client certificate': [typed({ ...chain, 'tls.crt': leaf.cert + root.cert.repeat(5000) }), withBackendSecret],
   'JWT keys': [
     opaque({ 'key.pem': publicKey.repeat(4000) }),
     ingressWith({ 'jwt-secret': 'shared', 'jwt-issuer': 'https://id.test', 'jwt-audiences': 'shop' }),

@@ -22,8 +22,8 @@ export const RECREATE = 'create the Secret from PEM files: kubectl create secret
 // A larger key makes every handshake slow.
 const MAX_KEY_LENGTH = 5000;
 const MAX_PARSED_CHAIN = 10;
-/** For one key of a Secret or ConfigMap. Each block is parsed on the render thread. The public CAs are about 150. */
-export const MAX_PEM_BLOCKS = 1000;
+/** For one key of a Secret or ConfigMap. Each block costs a call of OpenSSL, and no more valid ones fit in an object's 1 MiB. */
+export const MAX_PEM_BLOCKS = 5000;
 /** The identifier id-ad-caIssuers in DER. It precedes the URL of a certificate's issuer. */
 const CA_ISSUERS = '\x06\x08\x2b\x06\x01\x05\x05\x07\x30\x02';
 
