@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { cachedByText } from '../util/text-cache.js';
+import { cachedByText, cachedRecently } from '../util/text-cache.js';
 
 export interface CertificateInfo {
   /** `rsa`, `ec`, `ed25519` and so on. */
@@ -16,12 +16,15 @@ export interface CertificateInfo {
   readonly keyMatches?: boolean;
 }
 
+/** Throws for an invalid one. OpenSSL is slow at this, so the questions that follow each other share the result. */
+export const decodeCertificate: (pem: string) => X509Certificate = cachedRecently((pem) => new X509Certificate(pem));
+
 /** Describes the first certificate in a PEM text. */
 export const parseCertificate: (pem: string) => CertificateInfo | undefined = cachedByText(describe);
 
 function describe(pem: string): CertificateInfo | undefined {
   try {
-    const certificate = new X509Certificate(pem);
+    const certificate = decodeCertificate(pem);
     const { subject = '', issuer = '', subjectAltName = '', publicKey, ca, validFrom, validTo } = certificate;
     const notBefore = Date.parse(validFrom);
     const notAfter = Date.parse(validTo);

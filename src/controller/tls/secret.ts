@@ -8,6 +8,7 @@ import {
   inspectPem,
   parseCertificate,
   parseOnce,
+  type PemReport,
 } from 'rendergate';
 import type { Secret } from '../common/kubernetes.js';
 import { weakKey, weakSignature } from './security-level.js';
@@ -50,6 +51,8 @@ export function leafOf(data: SecretData): Leaf | undefined {
 function parseLeaf(data: SecretData): Leaf | undefined {
   const certificates = certificatesOf(data);
   const leaf = parseCertificate(certificates[0] ?? '');
+  // The Secret's own component asks for this much later, when the certificate would have to be decoded again.
+  if (leaf) inspectLeaf(certificates[0] ?? '', data);
   if (!leaf || certificates.length === 1) return leaf;
   // Nearly all issuers outlive their certificates, and then the path through the chain does not matter.
   if (parseChain(certificates.slice(1)).every(({ notAfter }) => notAfter >= leaf.notAfter)) return leaf;
@@ -151,14 +154,18 @@ export function chainDefect(
 ): { field: string; reason: string; fix: string } | undefined {
   const field = `data["${data?.['tls.crt'] ? 'tls.crt' : 'tls.key'}"]`;
   for (const [i, pem] of certificatesOf(data).entries()) {
-    // With the same arguments as in checkChain, the report is cached.
-    const report = inspectPem(pem, i === 0 ? keyIn(blocksOf(data?.['tls.key'] || data?.['tls.crt'])) : undefined);
+    const report = i === 0 ? inspectLeaf(pem, data) : inspectPem(pem);
     if (report.status === 'unreadable')
       return { field, reason: `has ${titleOf(i)} that is not valid PEM`, fix: RECREATE };
     const weakness = weakSignature(report, level);
     if (weakness) return { field, reason: `has ${titleOf(i)} with ${weakness.cause}`, fix: weakness.fix };
   }
   return undefined;
+}
+
+/** With the same arguments as in checkChain, the report is cached. */
+function inspectLeaf(pem: string, data: SecretData): PemReport {
+  return inspectPem(pem, keyIn(blocksOf(data?.['tls.key'] || data?.['tls.crt'])));
 }
 
 /** @param index The position in the chain. */
