@@ -225,7 +225,8 @@ export class Audit {
 
   async #check(digest: string, output: Output, signal: AbortSignal): Promise<void> {
     const { files, hash } = output;
-    const part = this.#coverage.partOf(output, this.#hasAdopted && this.#leads);
+    const needsFull = this.options.policy.doubt !== undefined || (this.#hasAdopted && this.#leads);
+    const part = this.#coverage.partOf(output, needsFull);
     const { outcome, skipped } = await this.#verdict(digest, files, part.files, signal);
     if (outcome.kind === 'passed') this.#verifiedOutput = hash;
     if (outcome.kind === 'passed' && !signal.aborted) {

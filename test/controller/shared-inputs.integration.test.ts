@@ -78,7 +78,10 @@ const SITUATIONS: Record<string, [shared: object, users: (name: string) => objec
   'revocation lists': [opaque({ 'ca.crt': root.cert, 'ca.crl': revoke(root, leaf).repeat(900) }), withClientCa],
   'backend CAs': [opaque({ 'ca.crt': issuer.cert.repeat(900) }), withBackendSecret],
   'client certificate': [typed(chain), withBackendSecret],
-  'too long a client certificate': [typed({ ...chain, 'tls.crt': leaf.cert + root.cert.repeat(5000) }), withBackendSecret],
+  'too long a client certificate': [
+    typed({ ...chain, 'tls.crt': leaf.cert + root.cert.repeat(5000) }),
+    withBackendSecret,
+  ],
   'JWT keys': [
     opaque({ 'key.pem': publicKey.repeat(4000) }),
     ingressWith({ 'jwt-secret': 'shared', 'jwt-issuer': 'https://id.test', 'jwt-audiences': 'shop' }),
@@ -98,7 +101,8 @@ const SITUATIONS: Record<string, [shared: object, users: (name: string) => objec
   ],
 };
 
-const [FEW, MANY] = [10, 100];
+const FEW = 10;
+const MANY = 100;
 const USERS = [FEW, MANY];
 const WARNINGS: Record<string, string[]> = {
   'other text as passwords': ['AccessRuleNotEnforced'],

@@ -149,4 +149,11 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
     replace: 'false',
     scenario: 'tracking',
   },
+  {
+    what: 'scope: an audit takes a changed certificate for passed',
+    file: 'check/passed-certificates.js',
+    find: 'digestOf([common, entries], text)',
+    replace: 'digestOf([common, entries])',
+    scenario: 'crt-list-directory',
+  },
 ];

@@ -9,7 +9,8 @@ import type { RenderHost } from '../../src/render/host/render-host.js';
 const SCOPED: PlannedCheck = { scope: 'change', reason: 'independent' };
 const COLD: PlannedCheck = { scope: 'full', reason: 'no-accepted-root' };
 const MS_PER_CERTIFICATE = 20;
-const [MINUTE, HOUR] = [60_000, 3_600_000];
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
 
 function filesOf(digest: string, certificates: number): CheckFile[] {
   const names = Array.from({ length: certificates }, (_, index) => `certs/${index}.pem`);
