@@ -109,7 +109,7 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
   {
     what: 'scope: new TLS settings do not widen the check',
     file: 'render/scope/plan-check.js',
-    find: 'before.tlsSettings !== after.tlsSettings',
+    find: 'before.tlsSettings.common !== after.tlsSettings.common',
     replace: 'false',
     scenario: 'tls-settings',
     seed: 1001,
@@ -148,5 +148,12 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
     find: 'risksOf(edit, own).some(isRepairedByOthers)',
     replace: 'false',
     scenario: 'tracking',
+  },
+  {
+    what: 'scope: an audit takes a changed certificate for passed',
+    file: 'check/passed-certificates.js',
+    find: 'digestOf([common, entries], text)',
+    replace: 'digestOf([common, entries])',
+    scenario: 'crt-list-directory',
   },
 ];

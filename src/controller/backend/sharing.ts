@@ -7,7 +7,7 @@ import type { Backend, Target } from './model.js';
 declare module '../common/cells.js' {
   interface PlanningCells {
     /** The objects of a namespace that lead to a Service. */
-    [usersOfService: `users of ${string}`]: true;
+    [usersOfService: `leading to ${string}`]: true;
   }
   interface Cells {
     'backend-claims': {
@@ -64,10 +64,10 @@ export function usesCrowdedService(instance: Instance, services: UsedService[]):
   return cellsOf(instance, services).some((cell) => instance.shared.magnitude(group, cell) > MAX_USERS);
 }
 
-function cellsOf(instance: Instance, services: UsedService[]): `users of ${string}`[] {
+function cellsOf(instance: Instance, services: UsedService[]): `leading to ${string}`[] {
   const own = instance.renderSubject.namespace;
   const keys = services.map(({ namespace = own, name }) => serviceKey(instance, { namespace, service: name }));
-  return [...new Set(keys)].map((key) => `users of ${key}` as const);
+  return [...new Set(keys)].map((key) => `leading to ${key}` as const);
 }
 
 /**
@@ -131,7 +131,7 @@ export function sharesBackends(count: Shared['count']): boolean {
 }
 
 /** The instance that prints rules for their claims. It depends on no endpoints, and cannot read the claims of others. */
-export function beforeClaims<T extends Instance>(instance: T): T {
+export function beforeClaims<T extends Instance>(instance: T): T & Instance {
   const { shared } = instance;
   const select: Shared['select'] = (group, cell, key) =>
     group === 'backend-claims' ? undefined : shared.select(group, cell, key);
@@ -139,7 +139,7 @@ export function beforeClaims<T extends Instance>(instance: T): T {
 }
 
 /** The instance with the `maxServers` that follows from its claims. */
-export function withServerLimits<T extends Instance>(instance: T): T {
+export function withServerLimits<T extends Instance>(instance: T): T & Instance {
   const { shared, renderSubject, extraContext } = instance;
   const claimed = shared.select('backend-claims', 'backends', objectId(instance));
   if (!claimed) return instance;

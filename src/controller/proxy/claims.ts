@@ -20,11 +20,17 @@ export interface PrintedBackend {
   rules: SafeText;
 }
 
+export type Claimer = (backends: PrintedBackend[]) => void;
 /** Prints the rules of the object's backends, and passes them to `claim` instead of writing them. */
-type Print = (claim: (backends: PrintedBackend[]) => void) => void;
+type Print = (claim: Claimer) => void;
 
 /** With more paths, the names of the sections may not fit into paths.map. */
 const MAX_PATHS = 2000;
+
+/** The template of backends is also a snippet. As a component, it has no arguments. */
+export function claimIn(args: { claim: Claimer } | undefined): Claimer | undefined {
+  return args?.claim;
+}
 
 export function claimBackends(instance: Instance, print: Print): void {
   if (instance.renderSubject.alias === 'ingresses') claimForIngress(instance, print);

@@ -8,6 +8,7 @@ import {
   inspectPem,
   parseCertificate,
   parseOnce,
+  type PemReport,
 } from 'rendergate';
 import type { Secret } from '../common/kubernetes.js';
 import { weakKey, weakSignature } from './security-level.js';
@@ -22,8 +23,8 @@ export const RECREATE = 'create the Secret from PEM files: kubectl create secret
 // A larger key makes every handshake slow.
 const MAX_KEY_LENGTH = 5000;
 const MAX_PARSED_CHAIN = 10;
-/** For one key of a Secret or ConfigMap. Each block is parsed on the render thread. The public CAs are about 150. */
-export const MAX_PEM_BLOCKS = 1000;
+/** For one key of a Secret or ConfigMap. Each block costs a call of OpenSSL, and no more valid ones fit in an object's 1 MiB. */
+export const MAX_PEM_BLOCKS = 5000;
 /** The identifier id-ad-caIssuers in DER. It precedes the URL of a certificate's issuer. */
 const CA_ISSUERS = '\x06\x08\x2b\x06\x01\x05\x05\x07\x30\x02';
 
@@ -50,6 +51,8 @@ export function leafOf(data: SecretData): Leaf | undefined {
 function parseLeaf(data: SecretData): Leaf | undefined {
   const certificates = certificatesOf(data);
   const leaf = parseCertificate(certificates[0] ?? '');
+  // The Secret's own component asks for this much later, when the certificate would have to be decoded again.
+  if (leaf) inspectLeaf(certificates[0] ?? '', data);
   if (!leaf || certificates.length === 1) return leaf;
   // Nearly all issuers outlive their certificates, and then the path through the chain does not matter.
   if (parseChain(certificates.slice(1)).every(({ notAfter }) => notAfter >= leaf.notAfter)) return leaf;
@@ -151,14 +154,18 @@ export function chainDefect(
 ): { field: string; reason: string; fix: string } | undefined {
   const field = `data["${data?.['tls.crt'] ? 'tls.crt' : 'tls.key'}"]`;
   for (const [i, pem] of certificatesOf(data).entries()) {
-    // With the same arguments as in checkChain, the report is cached.
-    const report = inspectPem(pem, i === 0 ? keyIn(blocksOf(data?.['tls.key'] || data?.['tls.crt'])) : undefined);
+    const report = i === 0 ? inspectLeaf(pem, data) : inspectPem(pem);
     if (report.status === 'unreadable')
       return { field, reason: `has ${titleOf(i)} that is not valid PEM`, fix: RECREATE };
     const weakness = weakSignature(report, level);
     if (weakness) return { field, reason: `has ${titleOf(i)} with ${weakness.cause}`, fix: weakness.fix };
   }
   return undefined;
+}
+
+/** With the same arguments as in checkChain, the report is cached. */
+function inspectLeaf(pem: string, data: SecretData): PemReport {
+  return inspectPem(pem, keyIn(blocksOf(data?.['tls.key'] || data?.['tls.crt'])));
 }
 
 /** @param index The position in the chain. */
