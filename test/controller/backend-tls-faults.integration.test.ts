@@ -5,6 +5,7 @@ import { findHaproxy } from '../cases/checker-shim.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
+import { inlineRanges } from './largest-objects.js';
 import { caBundle, clientCertificate, reasonsOf, tlsPolicy } from './backend-tls-objects.js';
 import { backendLines, withCheckedCluster } from './checked-cluster.js';
 import {
@@ -79,7 +80,7 @@ it('keeps the matches of a route that is too large for the certificates of all i
 it('closes the copies of a route whose source ranges do not fit again', async () => {
   const names = ['a', 'b'];
   const pair = await sign(ca);
-  const ranges = Array.from({ length: 13_000 }, (_, i) => `10.${i >> 8}.${i & 255}.0/24`).join();
+  const ranges = inlineRanges(13_000);
   const open = httpRoute('shop', 'r', { parentRefs: names.map((name) => ({ name })), rules: [prefixRule('/', 'api')] });
   const { metadata } = open as { metadata: object };
   const objects = [

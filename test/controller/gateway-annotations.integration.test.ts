@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { listen } from '../support/listen.js';
+import { inlineRanges } from './largest-objects.js';
 import { problemsOf } from './gateway-status.js';
 import {
   gateway,
@@ -128,7 +129,9 @@ describe('annotations on Gateway API objects', () => {
     });
     const backendRefs = Array.from({ length: 16 }, (_, i) => ({ name: `missing-${i}`, port: 80 }));
     expect((await cluster.review(route(ranges(10_000)))).allowed).toBe(true);
-    expect((await cluster.review(route(ranges(2000), { rules: [{ backendRefs }] }))).message).toContain(
+    expect((await cluster.review(route(ranges(10_000), { rules: [{ backendRefs }] }))).allowed).toBe(true);
+    const inline = { [`${OWN}allow-source-range`]: inlineRanges(2000) };
+    expect((await cluster.review(route(inline, { rules: [{ backendRefs }] }))).message).toContain(
       'too large for 16 backends',
     );
   });

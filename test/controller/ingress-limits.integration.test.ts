@@ -3,13 +3,12 @@ import { describe, expect, it } from '@jest/globals';
 import { makeCa } from '../support/client-pairs.js';
 import { backendLines, serversByBackend, serviceWithEndpoints, withCheckedCluster } from './checked-cluster.js';
 import { deleted } from './gateway-support.js';
-import { longLabel, longName, times } from './largest-objects.js';
+import { inlineRanges, longLabel, longName, times } from './largest-objects.js';
 import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { issue } from './tls-objects.js';
 
 type Path = [type: string, path: string, service: string];
 
-const ranges = (count: number): string => times(count, (i) => `10.${i >> 8}.${i & 255}.0/24`).join(',');
 const onHost = (paths: Path[], host = 'a.test'): object => ({ rules: [rule(host, ...paths)] });
 const pathsTo = (count: number, name: (index: number) => string): Path[] =>
   times(count, (index) => ['Prefix', `/${index}`, name(index)]);
@@ -39,7 +38,7 @@ describe('endpoints', () => {
 
   it('do not count toward the size of an Ingress with a large allow list', async () => {
     const annotations = {
-      'allow-source-range': ranges(16_000),
+      'allow-source-range': inlineRanges(16_000),
       'upstream-hash-by': '$uri',
       'backend-protocol': 'h2-tls',
     };
@@ -154,7 +153,7 @@ describe('an Ingress stays served', () => {
   });
 
   it("when a canary's backend would repeat more of its rules than fit", async () => {
-    const ranges = times(15_000, (index) => `10.${100 + (index >> 7)}.${100 + (index % 128)}.0/24`).join();
+    const ranges = times(15_000, (index) => `10.${100 + (index >> 7)}.${100 + (index % 128)}.10/1`).join();
     const canary = ingress('a', 'canary', onHost([['Prefix', '/', 'next']]), { canary: 'true', 'canary-weight': '10' });
     await withCheckedCluster([ingressClass, ...service('a', 'web', 8000)], async (cluster) => {
       await cluster.admit(ingress('a', 'web', ROOT, { 'allow-source-range': ranges }));
@@ -215,11 +214,16 @@ describe('the regular expressions of a host', () => {
 
 describe('a denial for size', () => {
   it.each<[string, object, Record<string, string>]>([
-    ['metadata.annotations["rendergate.dev/allow-source-range"]', ROOT, { 'allow-source-range': ranges(25_000) }],
+    ['metadata.annotations["rendergate.dev/allow-source-range"]', ROOT, { 'allow-source-range': inlineRanges(25_000) }],
     [
       'metadata.annotations["rendergate.dev/deny-source-range"]',
       onHost(pathsTo(100, (i) => `web-${i}`)),
-      { 'deny-source-range': ranges(300) },
+      { 'deny-source-range': inlineRanges(300) },
+    ],
+    [
+      'metadata.annotations["rendergate.dev/deny-source-range"]',
+      onHost(pathsTo(100, (i) => `web-${i}`)),
+      { 'deny-source-range': times(12_000, (i) => `10.${i >> 8}.${i & 255}.0/24`).join() },
     ],
     [
       'metadata.annotations["rendergate.dev/server-alias"]',
@@ -251,7 +255,7 @@ describe('a denial for size', () => {
     await withCheckedCluster(
       [ingressClass, ingress('a', 'web', ROOT), ...service('a', 'web', 8000)],
       async (cluster) => {
-        await cluster.store(ingress('a', 'web', ROOT, { 'allow-source-range': ranges(25_000) }));
+        await cluster.store(ingress('a', 'web', ROOT, { 'allow-source-range': inlineRanges(25_000) }));
         const config = await cluster.file('haproxy.cfg');
         expect(backendLines(config, 'a_web_web_80')).toMatch(/^.*\n {2}http-request deny deny_status 403\n/);
         expect(config).not.toContain(':8000');
@@ -260,7 +264,7 @@ describe('a denial for size', () => {
   });
 
   it('rejects the connections that a stored Ingress passes through', async () => {
-    const annotations = { 'allow-source-range': ranges(25_000), 'ssl-passthrough': 'true' };
+    const annotations = { 'allow-source-range': inlineRanges(25_000), 'ssl-passthrough': 'true' };
     await withCheckedCluster(
       [ingressClass, ...service('a', 'web', 8000)],
       async (cluster) => {

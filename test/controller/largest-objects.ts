@@ -73,3 +73,8 @@ export function largestRoute(matchesPerRule: number, rule: (index: number) => ob
     })),
   });
 }
+
+/** Each includes 0.0.0.0, so it needs a line in every backend and cannot be in a file. */
+export function inlineRanges(count: number): string {
+  return times(count, (index) => `10.${index >> 8}.${index & 255}.10/1`).join();
+}

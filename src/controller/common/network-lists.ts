@@ -52,9 +52,10 @@ function fileOf(networks: string[] | undefined): NetworkFile | undefined {
   return networks && networks.length > MAX_INLINE ? parseOnce(splitNetworks, networks) : undefined;
 }
 
-function splitNetworks(networks: string[]): NetworkFile {
+function splitNetworks(networks: string[]): NetworkFile | undefined {
   const isSpecial = (network: string): boolean => includesMappedIpv4(network) || isInNetwork(UNKNOWN_CLIENT, network);
   const { inline = [], listed = [] } = Object.groupBy(networks, (one) => (isSpecial(one) ? 'inline' : 'listed'));
+  if (listed.length === 0) return undefined;
   const content = listed.map((network) => `${network}\n`).join('');
   return { name: `${sha256(content).slice(0, 32)}.lst`, content, inline };
 }

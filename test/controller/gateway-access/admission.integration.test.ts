@@ -19,7 +19,7 @@ const textOf = ({ message, warnings }) => [message, ...warnings].join(' ').repla
 const conditionsOf = (holder) => Object.fromEntries(holder.conditions.map(({ type, status }) => [type, status]));
 
 describe('an invalid rule', () => {
-  const manyRanges = Array.from({ length: 5000 }, (_, at) => `10.${at >> 8}.${at & 255}.0/24`).join();
+  const manyRanges = Array.from({ length: 9000 }, (_, at) => `10.${at >> 8}.${at & 255}.0/24`).join();
 
   it.each([
     [{ 'allow-source-range': 'the office' }, /allow-source-range.*invalid IP address/],
@@ -124,13 +124,13 @@ it("runs only the backends of the Gateway's routes for a new value, and no more 
 });
 
 it('serves a route with many backends behind the longest list', () => {
-  const ranges = Array.from({ length: 2500 }, (_, at) => `10.${at >> 8}.${at & 255}.0/24`).join();
+  const ranges = Array.from({ length: 7000 }, (_, at) => `10.${at >> 8}.${at & 255}.0/24`).join();
   const names = Array.from({ length: 16 }, (_, at) => `web${at}`);
   const services = names.flatMap((name) => service('shop', name, 8000));
   const large = route('shop/web', [parent('edge')], {}, { rules: names.map((name) => prefixRule(`/${name}`, name)) });
   return withCheckedCluster([...base, ...services, edge('edge', {}), large], async (cluster) => {
     expect(await cluster.admit(edge('edge', { 'allow-source-range': ranges }))).toBe('');
-    expect((await cluster.file('haproxy.cfg')).match(/10\.9\.99\.0/g)).toHaveLength(1);
+    expect((await cluster.file('haproxy.cfg')).match(/ -f networks\//g)).toHaveLength(1);
   });
 });
 
