@@ -1,3 +1,5 @@
+import { connect } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { closeAtEnd } from '../support/cleanup.js';
 import { until } from '../support/until.js';
@@ -8,6 +10,8 @@ import { openSite } from './site.js';
 const MEMORY = 128 << 20;
 const VISITORS = 1_700;
 const AT_ONCE = 50;
+/** Longer than a reload would wait for its turn. */
+const HOLD_MS = 6_000;
 
 async function openVisitors() {
   const site = await openSite(['shop'], MEMORY);
@@ -18,7 +22,8 @@ async function openVisitors() {
     while (clients.served + clients.failures.length < total)
       await Promise.all(Array.from({ length: AT_ONCE }, () => clients.call({ path: '/', ...connection() })));
   }
-  const reloads = () => site.metric('reloads_total{cause="idle-connections"');
+  const atStart = await site.metric('reloads_total');
+  const reloads = async () => (await site.metric('reloads_total')) - atStart;
   return { site, clients, visit, reloads };
 }
 
@@ -33,13 +38,17 @@ it('serves more HTTP/1.1 visitors than it has connections for, without a reload'
   expect(await reloads()).toBe(0);
 });
 
-it('reloads before idle HTTP/2 connections lock out new visitors', async () => {
-  const { clients, visit, reloads } = await openVisitors();
+it('neither reloads nor refuses a visitor while idle and silent clients have most of its connections', async () => {
+  const { site, clients, visit, reloads } = await openVisitors();
   const overHttp2 = () => ({ session: clients.http2() });
+  await visit(650, overHttp2);
 
-  await visit(1_250, overHttp2);
-  await until(async () => (await reloads()) === 1, 30_000, 'a reload');
-  await visit(VISITORS, overHttp2);
+  const silent = Array.from({ length: 650 }, () => connect(site.http, '127.0.0.1').on('error', String));
+  closeAtEnd(() => silent.forEach((socket) => socket.destroy()));
+  await until(async () => (await site.metric('proxy_sockets')) > 1_300, 30_000, 'the silent clients');
+  await delay(HOLD_MS);
+  await visit(700, overHttp2);
 
   expect(clients.failures).toEqual([]);
+  expect(await reloads()).toBe(0);
 });

@@ -52,8 +52,6 @@ export class ProxyUpdater implements Reloader {
   #pending: ReloadReason | undefined = START;
   /** What the last update left for a reload. */
   #remaining: ReloadReason | undefined;
-  /** Why a reload is wanted although nothing has changed. */
-  #requested: ReloadReason | undefined;
   /** False until a reload succeeds or the worker is taken over, and after a reload fails. Only a reload clears `#pending` then. */
   #isLoaded = false;
   /** A publication failed, possibly after it had switched the directory. */
@@ -127,12 +125,6 @@ export class ProxyUpdater implements Reloader {
     });
   }
 
-  /** The next `needsReload` reports it. */
-  requestReload(reason: ReloadReason): void {
-    this.#requested = reason;
-    this.#pending ??= reason;
-  }
-
   close(): void {
     this.options.runtime?.close();
     this.options.onClose?.();
@@ -171,7 +163,6 @@ export class ProxyUpdater implements Reloader {
     const started = performance.now();
     log.info(pending, `reloading ${program}`);
     this.#isLoaded = false;
-    this.#requested = undefined;
     let caughtUp: Promise<void> | undefined;
     const hooks: LoadHooks = {
       withRelease: (enter) => this.#exclusive(() => this.#withRelease(enter)),
@@ -215,7 +206,7 @@ export class ProxyUpdater implements Reloader {
   }
 
   #setPending(pending: ReloadReason | undefined): void {
-    this.#pending = pending ?? this.#requested;
+    this.#pending = pending;
     if (pending === undefined) this.#running = this.#published;
     this.options.metrics.setReloadPending(pending !== undefined);
   }
