@@ -55,7 +55,8 @@ const KEYWORDS = {
       ulimit-n`,
     indirect: `ca-base crt-base default-path issuers-chain-path key-base lua-load lua-load-per-thread module-load
       ssl-f-use ssl-load-extra-del-ext`,
-    localGlobal: `chroot node server-state-base server-state-file tune.bufsize.small tune.h2.initial-window-size
+    localGlobal: `chroot node server-state-base server-state-file tune.bufsize.large tune.bufsize.small
+      tune.h2.initial-window-size
       tune.h2.be.max-concurrent-streams tune.h2.max-concurrent-streams tune.notsent-lowat.client tune.notsent-lowat.server
       tune.rcvbuf.server
       tune.stick-counters`,

@@ -94,7 +94,7 @@ describe('TCP services', () => {
     const objects = [gatewayClass, gateway('shop', 'edge', [{ ...HTTP_LISTENER, port }])];
     const settings = { tcpServices: { [port]: 'db/postgres:80' }, gateway: { useListenerPorts: true } };
     const binds = (await render(objects, settings))['haproxy.cfg']?.match(new RegExp(`bind \\S*:${port}\\b.*`, 'g'));
-    expect(binds).toEqual([`bind 127.0.0.1:${port} name port:${port}_db_postgres`]);
+    expect(binds).toEqual([`bind 127.0.0.1:${port} name port-${port}:db_postgres`]);
   });
 
   it.each<[object, string]>([

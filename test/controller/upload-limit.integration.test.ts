@@ -18,7 +18,7 @@ const WINDOWS = 3;
 const UNLIMITED = 60;
 const LARGE = { 'content-length': '9000000' };
 /** An upload over the limit is judged when this much has arrived. */
-const START_OF_BODY = 'a'.repeat(21_000);
+const START_OF_BODY = { withLength: 'a'.repeat(21_000), without: 'a'.repeat(400_000) };
 const hasCounters = spawnSync('haproxy', ['-cc', 'version_atleast(3.0)']).status === 0;
 
 /** A test of uploads ends when one reaches the Pod, which is 200 here, or is refused. */
@@ -65,7 +65,8 @@ function overHttp2(headers: object = {}, on = session()): Promise<number> {
   return new Promise((resolve) => {
     onArrival = resolve;
     const upload = on.request({ ':method': 'PUT', ':authority': 'shop.test', ...headers }).on('error', String);
-    upload.on('response', (answer) => resolve(Number(answer[':status']))).write(START_OF_BODY);
+    upload.on('response', (answer) => resolve(Number(answer[':status'])));
+    upload.write('content-length' in headers ? START_OF_BODY.withLength : START_OF_BODY.without);
   });
 }
 
@@ -83,9 +84,14 @@ function overHttp3(): Promise<number> {
   return new Promise((resolve) => {
     onArrival = resolve;
     const connection = new Http3Connection({ port: site.ports.https, servername: 'shop.test' });
-    clients.push({ destroy: () => connection.close() });
-    const message = { method: 'PUT', host: 'shop.test', body: START_OF_BODY, hidesLength: true };
-    void connection.send(message).then(({ status }) => resolve(status));
+    const message = { method: 'PUT', host: 'shop.test', body: START_OF_BODY.without, hidesLength: true };
+    const answered = connection.send(message).then(({ status }) => resolve(status));
+    // HAProxy would try for a minute to send its error to a client that has left in the middle of a body.
+    const destroy = (): Promise<void> => {
+      pod.closeAllConnections();
+      return answered.then(() => connection.close());
+    };
+    clients.push({ destroy });
   });
 }
 

@@ -10,6 +10,7 @@ import { readSlowly, writeEndlessly } from './application.js';
 const PATHS = {
   '/slow': (_, response) => delay(200).then(() => response.end('done')),
   '/poll': (_, response) => delay(2_000).then(() => response.end('news')),
+  '/prompt': (request, response) => request.resume().on('end', () => delay(2_000).then(() => response.end('answer'))),
   '/events': (_, response) => {
     const timer = setInterval(() => response.write('data: 1\n\n'), 500).unref();
     response.setHeader('content-type', 'text/event-stream').on('close', () => clearInterval(timer));

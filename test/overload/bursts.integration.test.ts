@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
 import { closeAtEnd } from '../support/cleanup.js';
 import { until } from '../support/until.js';
@@ -7,6 +8,7 @@ import { openSite, type Site } from './site.js';
 import { STALLS } from './workloads.js';
 
 const WAIT_MS = 60_000;
+const hasLargeBuffers = spawnSync('haproxy', ['-cc', 'version_atleast(3.4)']).status === 0;
 
 function clientsOf(site: Site, namespace: string): Clients {
   const clients = new Clients(site, namespace, 'test');
@@ -25,6 +27,18 @@ it('cuts none of 400 uploads that start at once, and that their application read
   expect(clients.failures.filter(({ detail }) => detail !== '503 too many uploads')).toEqual([]);
   expect(clients.served).toBeGreaterThan(200);
   expect(site.proxy.death()).toBeUndefined();
+});
+
+(hasLargeBuffers ? it : it.skip)('serves 400 posts of 100 kB without a length that start at once', async () => {
+  const site = await openSite(['shop'], 2 ** 31);
+  const clients = clientsOf(site, 'shop');
+  const sessions = Array.from({ length: 400 }, () => clients.http2());
+  await Promise.all(sessions.map((session) => clients.call({ path: '/', session })));
+  const post = { path: '/prompt', method: 'POST', send: (one) => one.end(LARGE.subarray(0, 100_000)) };
+
+  await Promise.all(sessions.map((session) => clients.call({ ...post, session })));
+
+  expect(clients.failures).toEqual([]);
 });
 
 it('serves a refused namespace again when the follower has died, and still limits its uploads', async () => {

@@ -36,7 +36,14 @@ async function objectsOf(namespace: string, pair): Promise<object[]> {
   ];
 }
 
-export async function openSite(namespaces: readonly string[], memoryLimit: number) {
+interface Additions {
+  readonly objects?: readonly object[];
+  readonly settings?: object;
+  /** With it, the test decides which memory the proxy measures, and nothing enforces the limit. */
+  readonly cgroupRoot?: string;
+}
+
+export async function openSite(namespaces: readonly string[], memoryLimit: number, more: Additions = {}) {
   const scratch = makeScratch('rg-overload-');
   const resources = scratch.folder('resources');
   const output = scratch.folder('output');
@@ -46,18 +53,19 @@ export async function openSite(namespaces: readonly string[], memoryLimit: numbe
     bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
     status: { bind: `127.0.0.1:${status}` },
     externalAuth: { exemptNetworks: ['127.0.0.1'] },
+    ...more.settings,
   };
   const values = Object.entries(settings).map(([name, value]) => [['extraContext', name], value]);
   const hosts = namespaces.map((namespace) => `*.${namespace}.test`);
   const pair = await issue('site', hosts);
   const objects = await Promise.all(namespaces.map((namespace) => objectsOf(namespace, pair)));
-  writeFileSync(join(resources, 'all.yaml'), documents([ingressClass, ...objects.flat()]));
+  writeFileSync(join(resources, 'all.yaml'), documents([ingressClass, ...objects.flat(), ...(more.objects ?? [])]));
 
   const config = copyConfig(scratch.folder('config'), { values }).path;
   const server = await startServe({ config, resources, output, args: ['--reload-socket', socket] });
   closeAtEnd(() => server.stop());
   await server.published();
-  const proxy = startProxyContainer(output, socket, memoryLimit);
+  const proxy = startProxyContainer(output, socket, memoryLimit, !more.cgroupRoot, more.cgroupRoot);
 
   async function metric(name: string): Promise<number> {
     const { text } = await server.get('/metrics');

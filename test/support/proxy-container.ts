@@ -70,17 +70,20 @@ function openFiles(pid: number): number {
 /**
  * @param output Its link `current` leads to the configuration.
  * @param isEnforced If false, only HAProxy and rendergate know the limit, as outside a container.
+ * @param cgroupRoot A folder that stands in for the files of the cgroup.
  */
 export function startProxyContainer(
   output: string,
   masterSocket: string,
   limitBytes: number,
   isEnforced = true,
+  cgroupRoot?: string,
 ): ProxyContainer {
   const cgroup = isEnforced ? makeCgroup(limitBytes) : undefined;
   const enter = cgroup === undefined ? '' : `echo $$ >${cgroup}/cgroup.procs;`;
   const args = ['-c', `${enter} exec sh "$@"`, 'sh', START_SCRIPT, output, masterSocket, 'haproxy'];
   const env = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin`, HAPROXY_MEMORY: String(limitBytes) };
+  if (cgroupRoot) Object.assign(env, { RENDERGATE_CGROUP_ROOT: cgroupRoot });
   const child = spawn('sh', args, { env, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
   const processes = (): number[] => withDescendants(child.pid ?? 0);
   let log = '';

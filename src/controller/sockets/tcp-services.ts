@@ -8,7 +8,7 @@ export interface TcpService {
   /** The port that HAProxy listens on. */
   port: number;
   target: Target;
-  /** PORT_NAMESPACE_NAME after a prefix that no other backend has. */
+  /** port-PORT:NAMESPACE_NAME. */
   backend: string;
   acceptsProxy: boolean;
   sendsProxy: boolean;
@@ -28,7 +28,7 @@ export function tcpServices(extraContext: ExtraContext): TcpService[] {
     return {
       port,
       target: { namespace, service, port: /^\d+$/.test(named) ? Number(named) : named },
-      backend: `port:${port}_${namespace}_${service}`,
+      backend: `port-${port}:${namespace}_${service}`,
       acceptsProxy: accepts === 'PROXY',
       sendsProxy: sends === 'PROXY',
     };

@@ -1,5 +1,5 @@
 // Estimates who holds a worker's memory. The estimate never decides whether the proxy acts.
-import { namespaceOfBackend } from '../../config/shipped-contract.js';
+import { CONNECTION_FRONTENDS, INTERNAL_BACKEND, namespaceOfBackend } from '../../config/shipped-contract.js';
 
 /** A write timeout runs only while data waits. HAProxy 2.6 lists timeouts for the channels, and later versions for the ends. */
 const STATES = {
@@ -13,6 +13,7 @@ const STATES = {
 };
 
 export type State = keyof typeof STATES;
+export type Kind = 'uploads' | 'downloads' | 'requests' | 'connections';
 
 export interface Stream {
   readonly id: string;
@@ -20,6 +21,10 @@ export interface Stream {
   readonly identity: string;
   readonly namespace: string;
   readonly state: State;
+  /** It is a whole connection, and not an HTTP request. */
+  readonly isConnection: boolean;
+  /** HAProxy ends a stream on its server's side. A TCP connection then remains until its client has read the rest. */
+  readonly canBeEnded: boolean;
   /** Its client may have sent more of the request than HAProxy has forwarded. */
   readonly canSendAhead: boolean;
   /** Until the timeout of its state. Any progress restarts that timeout. */
@@ -30,20 +35,26 @@ export interface Stream {
 const HOUR_SECONDS = 3_600;
 /** The client's read timeout runs only until the request's body has ended. */
 const OPEN_BODY = / scf=\[[^\]]*rex=\d/;
-const STREAM = /^((0x[\da-f]+): proto=\S+ src=\S+ fe=\S+ be=(\S*_\S*)) .*/gm;
+const CLOSED_SERVER = / scb=\[(?:9|10),/;
+const STREAM = /^((0x[\da-f]+): proto=\S+ src=\S+ fe=(\S+) be=(\S*_\S*)) .*/gm;
 
-/** Reads the answer to `show sess`. The proxy's own streams have no namespace, and are left out. */
+/** Reads the answer to `show sess`. The proxy's own streams are left out. */
 export function parseStreams(answer: string): Stream[] {
-  return [...answer.matchAll(STREAM)].map(([line, identity = '', id = '', backend = '']) => {
+  return [...answer.matchAll(STREAM)].flatMap(([line, identity = '', id = '', frontend = '', backend = '']) => {
+    if (INTERNAL_BACKEND.test(backend)) return [];
+    const isConnection = CONNECTION_FRONTENDS.includes(frontend);
     const state = (Object.keys(STATES) as State[]).find((name) => STATES[name].test(line)) ?? 'open';
     const secondsLeft = secondsOf(STATES[state].exec(line)?.slice(1).join('') ?? '');
     const ageSeconds = secondsOf(/ age=(\S+)/.exec(line)?.[1] ?? '') ?? HOUR_SECONDS;
+    const isSending = state === 'uploading' || state === 'queued' || (state === 'waiting' && OPEN_BODY.test(line));
     return {
       id,
       identity: `${identity} ${state}`,
       namespace: namespaceOfBackend(backend),
       state,
-      canSendAhead: state === 'uploading' || state === 'queued' || (state === 'waiting' && OPEN_BODY.test(line)),
+      isConnection,
+      canBeEnded: !CLOSED_SERVER.test(line),
+      canSendAhead: isSending && !isConnection,
       secondsLeft,
       ageSeconds,
     };
@@ -74,7 +85,8 @@ export function isBlocked({ state }: Stream): boolean {
 }
 
 /** Names the part of its namespace's traffic that a stream's memory counts toward. */
-export function kindOf({ state }: Stream, bytesInWindow: number): 'uploads' | 'downloads' | 'requests' {
+export function kindOf({ state, isConnection }: Stream, bytesInWindow: number): Kind {
+  if (isConnection) return 'connections';
   if (state === 'downloading') return 'downloads';
   // A new upload fills its window within milliseconds, so it can be listed before it is blocked.
   const isNewUpload = state === 'waiting' && bytesInWindow > 0;

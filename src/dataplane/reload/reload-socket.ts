@@ -29,6 +29,7 @@ export interface ReloadListeners {
   readonly onReplaced?: (workers: readonly number[]) => Promise<void> | undefined;
   readonly onWarning?: ((problem: string) => void) | undefined;
   readonly onCut?: ((cut: CutConnections) => void) | undefined;
+  readonly memoryLimit?: (() => number | undefined) | undefined;
 }
 
 /**
@@ -91,7 +92,8 @@ class MasterReload {
         const warning = await startHandover(this.#path, oldWorkers, this.signal);
         if (warning !== undefined) this.listeners.onWarning?.(warning);
         await this.listeners.onReplaced?.(before.workers.filter((worker) => oldWorkers.includes(worker)));
-        for (const cut of await endOldWorkers(this.target, oldWorkers, this.signal)) this.listeners.onCut?.(cut);
+        const cuts = await endOldWorkers(this.target, oldWorkers, this.signal, this.listeners.memoryLimit?.());
+        for (const cut of cuts) this.listeners.onCut?.(cut);
         return version;
       }
       await delay(POLL_MS, undefined, { signal: this.signal });

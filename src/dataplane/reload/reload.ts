@@ -30,6 +30,8 @@ export interface ReloaderOptions {
   readonly onCut?: (cut: CutConnections) => void;
   /** A problem that did not prevent the reload. */
   readonly onWarning?: (problem: string) => void;
+  /** The limit of HAProxy's container, once that has been measured. */
+  readonly memoryLimit?: () => number | undefined;
 }
 
 export interface WrittenRelease {
@@ -107,11 +109,11 @@ class SerialReloader implements Reloader {
   }
 
   async #reload(signal: AbortSignal, hooks: LoadHooks | undefined): Promise<string | undefined> {
-    const { target, onRunning, onCut, onWarning } = this.options;
+    const { target, onRunning, onCut, onWarning, memoryLimit } = this.options;
     const onReplaced = (workers: readonly number[]) => this.#hardStops?.replaced(workers);
     const timeoutMs = this.#timeout.ms;
     if ('socket' in target)
-      return reloadBySocket(target, timeoutMs, signal, { hooks, onRunning, onReplaced, onCut, onWarning });
+      return reloadBySocket(target, timeoutMs, signal, { hooks, onRunning, onReplaced, onCut, onWarning, memoryLimit });
     const run = (): Promise<void> =>
       'url' in target ? reloadByUrl(target.url, timeoutMs, signal) : reloadByCommand(target.command, timeoutMs, signal);
     await (hooks?.withRelease(run) ?? run());

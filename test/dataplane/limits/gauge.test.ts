@@ -1,6 +1,6 @@
 // The files are in the formats of the kernel's Documentation/admin-guide/cgroup-v2.rst and cgroup-v1/memory.rst.
 import { spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { killGroup } from '../../../src/check/local/run-program.js';
@@ -39,6 +39,9 @@ const v1 = (limit) => ({
   'memory/memory.stat': STAT_V1,
 });
 
+const ownBytes = (pid: number): number =>
+  1024 * Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]);
+
 /** Runs the script with these cgroup files, and a program that only waits in place of HAProxy. */
 async function start(files: Record<string, string>) {
   const scratch = makeScratch();
@@ -51,14 +54,16 @@ async function start(files: Record<string, string>) {
   const script = spawn('sh', [START_SCRIPT, output, socket, 'sh', '-c', worker], {
     env,
     detached: true,
-    stdio: 'ignore',
+    stdio: ['ignore', 'ignore', 'pipe'],
   });
+  let log = '';
+  script.stderr.on('data', (text: Buffer) => (log += String(text)));
   closeAtEnd(() => killGroup(script.pid));
   const pidOfWorker = () => Number(existsSync(`${socket}.pid`) && readFileSync(`${socket}.pid`, 'utf8'));
   await until(() => pidOfWorker() > 0 && readFileSync(`/proc/${pidOfWorker()}/stat`, 'utf8').includes('(sleep) S'));
   const gauge = new Gauge(socket);
   closeAtEnd(() => gauge.close());
-  return { gauge, root, script, pid: pidOfWorker() };
+  return { gauge, root, log: () => log, pid: pidOfWorker() };
 }
 
 it.each([
@@ -82,13 +87,44 @@ it('reads the files again for each question', async () => {
 });
 
 it.each([
+  ['v2', v2, 4 * LIMIT],
+  ['v2', v2, LIMIT / 2],
+  ['v1', v1, 4 * LIMIT],
+])('follows a limit of cgroup %s that is resized in place', async (_, filesWith, memoryLimit) => {
+  const { gauge, pid, root } = await start(filesWith(LIMIT));
+  await gauge.read([pid]);
+
+  writeTree(root, filesWith(memoryLimit));
+
+  expect(await gauge.read([pid])).toMatchObject({ memoryBytes: 170 * MIB, memoryLimit });
+});
+
+it.each(['memory.max', 'memory.current', 'memory.stat'])(
+  'adds up the workers while %s cannot be read, and says so once',
+  async (file) => {
+    const { gauge, pid, root, log } = await start(v2(LIMIT));
+    const warnings = () => log().match(/cannot read a memory limit and its use in .*/g) ?? [];
+    await gauge.read([pid]);
+
+    rmSync(join(root, file));
+    await gauge.read([pid]);
+    expect(await gauge.read([pid])).toMatchObject({ memoryBytes: ownBytes(pid), memoryLimit: LIMIT });
+    writeTree(root, v2(LIMIT));
+    expect(await gauge.read([pid])).toMatchObject({ memoryBytes: 170 * MIB });
+
+    await until(() => warnings().length > 0);
+    expect(warnings()).toEqual([expect.stringContaining(root)]);
+  },
+);
+
+it.each([
   ['cgroup v2 has no limit', v2('max')],
   ['cgroup v1 has no limit', v1('9223372036854771712')],
   ['the limit is that of a larger machine', v2(8 * LIMIT)],
   ['there is no cgroup', {}],
 ])('adds up the workers that still run if %s', async (_, files) => {
   const { gauge, pid } = await start(files);
-  const own = 1024 * Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]);
+  const own = ownBytes(pid);
   const ended = 2 ** 30;
 
   expect(await gauge.read([ended, pid, pid])).toMatchObject({ memoryBytes: 2 * own, memoryLimit: LIMIT });

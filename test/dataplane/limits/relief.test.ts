@@ -9,6 +9,7 @@ function streams(holder: string, count: number, more = {}) {
     holder,
     share: 0.01,
     isBlocked: true,
+    canBeEnded: true,
     stalledSeconds: 0,
     ageSeconds: 1,
     ...more,
@@ -44,6 +45,12 @@ it('ends as many stalled streams as it needs, the longest stalled first', () => 
     ...streams('blog', 5, { stalledSeconds: 60 }),
   ];
   expect(reliefOf(0.845, STEPS, holdings).ended).toEqual(longest);
+});
+
+it('passes over the streams that it has ended, although their clients remain', () => {
+  const next = streams('shop', 10, { stalledSeconds: 5 });
+  const holdings = [...streams('shop', 40, { stalledSeconds: 9, canBeEnded: false }), ...next];
+  expect(reliefOf(0.845, STEPS, holdings)).toEqual({ refused: ['shop'], ended: next });
 });
 
 it('ends a stream that moves only before the proxy fails, and only if it is blocked', () => {
