@@ -293,6 +293,6 @@ export interface TrafficApi {
   answersSinceMark: [readonly MovedRequest[], readonly Pick<Impact, 'before' | 'after'>[]];
   /** An entry for each object of the accepted root that serves requests, and one for each cause of a `fault`. */
   declaredObjects: [null, readonly { readonly object: NamedObject; readonly fault?: string }[]];
-  /** For the accepted root. Null if the configuration declares no traffic. */
+  /** For the accepted root, and without `nearest`. Null if the configuration declares no traffic. */
   traceRequest: [TrafficRequest, readonly RequestTrace[] | null];
 }

@@ -32,7 +32,7 @@ export function* indirectRequests(
   after: Router,
 ): Generator<Requests> {
   const routers = [before, after];
-  for (const { kind, declaration, change } of differences) {
+  for (const { kind, declaration, change } of oneForEachHost(differences)) {
     if (kind === 'route' && change !== 'changed') {
       const other = change === 'added' ? before : after;
       for (const requests of overlaps(other, declaration)) yield* withAliases(other, requests);
@@ -56,6 +56,18 @@ export function* indirectRequests(
         yield* withAliases(after, record);
     }
   }
+}
+
+/** Each object of a host can declare its listener, certificate, canary and handoff, and all lead to the same requests. */
+function oneForEachHost(differences: readonly Difference[]): Iterable<Difference> {
+  const keyOf = ({ kind, declaration }: Difference): unknown => {
+    if (kind !== 'listener' && kind !== 'certificate' && kind !== 'canary' && kind !== 'handoff') return declaration;
+    const { entryPoint, host } = declaration.record;
+    const table = kind === 'canary' ? declaration.record.table : undefined;
+    const handoff = kind === 'handoff' ? declaration.record : undefined;
+    return JSON.stringify([kind, entryPoint, host, table, handoff]);
+  };
+  return new Map(differences.map((difference) => [keyOf(difference), difference])).values();
 }
 
 function* requestsOfCertificate(

@@ -20,10 +20,18 @@ import { patternsOf } from './hosts.js';
 import { passesTlsThrough } from './list-routes.js';
 import { byPrecedence, type Listener, type Requests, type Route } from './router.js';
 import { Router } from './router.js';
-import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.js';
+import { entryPointsOf, every, first, scan, type TrafficIndex } from './traffic-index.js';
 
-/** One trace for each entry point that listens for the request's scheme and port. Those with an answer come first. */
-export function traceRequest(kinds: Kinds, index: TrafficIndex, request: TrafficRequest): readonly RequestTrace[] {
+/**
+ * One trace for each entry point that listens for the request's scheme and port. Those with an answer come first.
+ * @param findsNearest That search visits all routes of an entry point.
+ */
+export function traceRequest(
+  kinds: Kinds,
+  index: TrafficIndex,
+  request: TrafficRequest,
+  findsNearest = true,
+): readonly RequestTrace[] {
   const router = new Router(index);
   const listens = (entryPoint: string): boolean => {
     const sharing = sharingOf(index, entryPoint)?.record;
@@ -37,7 +45,9 @@ export function traceRequest(kinds: Kinds, index: TrafficIndex, request: Traffic
     const { scheme = request.scheme, port = request.port } = listener?.record ?? {};
     return scheme === request.scheme && port === request.port;
   };
-  const traces = [...entryPointsOf(index)].filter(listens).map((name) => traceAt(kinds, router, name, request));
+  const traces = [...entryPointsOf(index)]
+    .filter(listens)
+    .map((name) => traceAt(kinds, router, name, request, findsNearest));
   return [...traces.filter(({ answer }) => answer), ...traces.filter(({ answer }) => !answer)];
 }
 
@@ -55,7 +65,7 @@ export function answerAt(
   };
   return entryPoints
     .filter(hasScheme)
-    .map((name) => traceAt(kinds, router, name, request, () => undefined).answer)
+    .map((name) => traceAt(kinds, router, name, request, false).answer)
     .find((answer) => answer !== undefined);
 }
 
@@ -77,13 +87,12 @@ function requestsOf(entryPoint: string, { host, method, target, headers }: Traff
   };
 }
 
-/** @param findNearest It visits all routes of the entry point. */
 function traceAt(
   kinds: Kinds,
   router: Router,
   entryPoint: string,
   request: TrafficRequest,
-  findNearest: typeof nearestMiss = nearestMiss,
+  findsNearest: boolean,
 ): RequestTrace {
   const { scheme, host } = request;
   const { path } = partsOf(request.target);
@@ -102,6 +111,8 @@ function traceAt(
     certificate,
     certificateFault: isTerminated ? certificateFaultOf(router, entryPoint, host) : undefined,
   };
+  const nearest = (): NearMiss | undefined =>
+    findsNearest ? nearestMiss(kinds, router, requests, listener) : undefined;
   const refuse = (refusal: Failure): RequestTrace => ({ ...trace, refusal });
   const answer = preflightAnswer(kinds, router, requests, resolution) ?? answerOf(kinds, router, requests, resolution);
   const closed = whyClosed(router, entryPoint);
@@ -130,20 +141,22 @@ function traceAt(
     return {
       ...trace,
       answer: { ...answer, access: answer.access.filter(isOnPath), actions },
-      ...(isUnrouted && { nearest: findNearest(kinds, router, requests, listener) }),
+      ...(isUnrouted && { nearest: nearest() }),
     };
   }
   const cause =
     listener === undefined || listener.record.host === '*'
       ? 'no rule matches this host and path'
       : `no rule of ${listener.record.host} matches`;
-  return { ...refuse({ status: 404, cause }), nearest: findNearest(kinds, router, requests, listener) };
+  return { ...refuse({ status: 404, cause }), nearest: nearest() };
 }
 
 /** An entry point takes no connections if all its listeners refuse them. */
 function whyClosed({ index }: Router, entryPoint: string): Failure | undefined {
-  const failures = scan(index, 'listener', [entryPoint]).map(({ record }) => record.failure);
-  return failures.every((failure) => failure !== undefined && failure.status === undefined) ? failures[0] : undefined;
+  const refuses = ({ record: { failure } }: Listener): boolean => failure !== undefined && failure.status === undefined;
+  return every(index, 'listener', [entryPoint], refuses)
+    ? first(index, 'listener', [entryPoint])?.record.failure
+    : undefined;
 }
 
 function applies({ scheme, except }: Action, request: TrafficRequest): boolean {

@@ -131,6 +131,19 @@ export function scan<S extends keyof Sections>(
   return found as Declaration<Sections[S]>[];
 }
 
+/** Whether all that `scan` would return pass the test. It stops at the first that does not. */
+export function every<S extends keyof Sections>(
+  index: TrafficIndex,
+  section: S,
+  parts: readonly string[],
+  test: (declaration: Declaration<Sections[S]>) => boolean,
+): boolean {
+  const prefix = join(section, ...parts, '');
+  const stopAtFailure = (_: string, one: Declaration) =>
+    test(one as Declaration<Sections[S]>) ? undefined : { break: false };
+  return index.forRange(prefix, `${prefix}\uffff`, false, stopAtFailure) !== false;
+}
+
 /** The first declaration that `scan` would return. */
 export function first<S extends keyof Sections>(
   index: TrafficIndex,

@@ -96,7 +96,7 @@ export function trafficHandlers(renderer: Renderer, reviewer: Reviewer): Pick<Ha
         ),
       ];
     },
-    traceRequest: (request) => (isDeclared ? traceRequest(config, accepted(), request) : null),
+    traceRequest: (request) => (isDeclared ? traceRequest(config, accepted(), request, false) : null),
   };
 }
 

@@ -1,6 +1,9 @@
 import { expect, it } from '@jest/globals';
+import { indirectRequests } from '../../../src/render/traffic/affected-requests.js';
 import { compareServedTraffic, compareTraffic } from '../../../src/render/traffic/compare.js';
 import { declarationOf } from '../../../src/render/traffic/declaration.js';
+import { Router } from '../../../src/render/traffic/router.js';
+import { traceRequest } from '../../../src/render/traffic/trace-request.js';
 import { diffOf, NO_TRAFFIC, TrafficDraft } from '../../../src/render/traffic/traffic-index.js';
 import { runToEnd } from '../../../src/util/pausable.js';
 
@@ -52,4 +55,50 @@ it('finds a removed route in a review that also adds more routes to a new entry 
 
   const changes = compareInReview(before, draft.toIndex()).found;
   expect(changes).toMatchObject([{ requests: { entryPoint: 'web', path: '/removed' }, types: ['removed'] }]);
+});
+
+/** Each object has a path of one host, and declares the host's listener and certificate, and a canary. */
+function oneHost(size: number) {
+  const draft = new TrafficDraft(NO_TRAFFIC);
+  for (let at = 0; at < size; at++) {
+    const site = { entryPoint: 'web', host: 'a.test' };
+    const match = { ...site, path: `/${at}/`, pathType: 'prefix' };
+    const records = {
+      listener: { ...site, table: 'a.test' },
+      certificate: { ...site, secret: 'shop/tls' },
+      route: { ...match, backends: [{ name: `b${at}` }] },
+      canary: { ...match, service: 'shop/canary:80', when: '10%' },
+    };
+    const owner = `paths\0ingresses\0shop\0web${at}`;
+    draft.install(
+      [],
+      Object.entries(records).map(([kind, record]) => declarationOf(kind, owner, record)),
+    );
+  }
+  return draft.toIndex();
+}
+
+it('lists the routes of a host a few times, however many of its objects are new', () => {
+  const index = oneHost(300);
+  const { differences } = diffOf(NO_TRAFFIC, index);
+
+  const requests = [...indirectRequests(differences, new Router(NO_TRAFFIC), new Router(index))];
+
+  expect(new Set(requests.map(({ path }) => path)).size).toBe(300);
+  expect(requests.length).toBeLessThanOrEqual(3 * 300);
+});
+
+it('traces a request without visiting the other objects of its host, unless it looks for the nearest rule', () => {
+  const request = { scheme: 'https', host: 'a.test', port: 443, target: '/', method: 'GET', headers: [] } as const;
+  const visits = (size: number, findsNearest: boolean): number => {
+    let count = 0;
+    const counting = oneHost(size).mapValues(
+      (declaration) => new Proxy(declaration, { get: (...args) => (count++, Reflect.get(...args)) }),
+    );
+    expect(traceRequest(KINDS, counting, request, findsNearest)).toMatchObject([{ refusal: { status: 404 } }]);
+    return count;
+  };
+
+  expect(visits(300, false)).toBe(visits(30, false));
+  expect(visits(300, true)).toBeGreaterThan(visits(30, true));
 });
