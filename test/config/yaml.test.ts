@@ -1,6 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { load as readYaml } from 'js-yaml';
 
+import { parseYamlText } from '../../src/config/source/yaml-text.js';
+import { parseValues } from '../../src/install/values.js';
+import { parseManifests } from '../../src/manifests/manifest.js';
+import { growthOfSearches } from '../support/searched.js';
 import { changed, GOOD, lineOf, load, mistakesOf } from './documents.js';
 
 const CONTEXT = 'limits: { connections: 10 }';
@@ -149,5 +153,17 @@ describe('hostile text', () => {
     expect(context(Array.from({ length: 10_000 }, (_, at) => `k${at}: ${at}`).join('\n    '))).toMatchObject({
       k9999: 9999,
     });
+  });
+});
+
+describe.each([
+  ['a configuration', parseYamlText],
+  ['chart values', (text: string) => parseValues([{ name: 'values.yaml', text }])],
+  ['manifests', (text: string) => parseManifests(text, 'all.yaml')],
+])('ten times as many documents of %s', (_, parse) => {
+  it.each(['\n', '\r\n', '\r'])('cost at most eleven times the searches, with the line end %j', (end) => {
+    const document = ['---', 'fullnameOverride: "a"', 'imagePullSecrets:', '- name: a', ''].join(end);
+
+    expect(growthOfSearches(200, (size) => parse(document.repeat(size)))).toBeLessThan(11);
   });
 });

@@ -3,6 +3,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import type * as Misnamed from '../../src/controller/annotations/misnamed.js';
 import type * as Annotations from '../../src/controller/annotations/read.js';
 import type * as Claims from '../../src/controller/common/claims.js';
+import type * as RouteAnnotations from '../../src/controller/gateway/annotations.js';
 import type * as Rules from '../../src/controller/ingress/rules.js';
 import type * as Tls from '../../src/controller/ingress/tls/tls.js';
 import type * as PathMap from '../../src/controller/ingress/paths/path-map.js';
@@ -13,6 +14,7 @@ import type { IngressInstance as Instance } from '../../src/controller/ingress/t
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { checkedSettings } from '../support/checked-settings.js';
 import { ingress, rule, to } from '../support/objects.js';
+import { growthOfSearches } from '../support/searched.js';
 
 /** An instance for the Ingress shop/web, with only the parts that a test gives it. */
 function instanceOf(spec: object, parts: object = {}): Instance {
@@ -79,6 +81,24 @@ describe('readAnnotations', () => {
 
   it('rejects raw configuration unless the operator enabled it', () => {
     expect(() => readAnnotations(annotated({ 'config-backend': 'retries 1' }))).toThrow('disabled');
+  });
+});
+
+describe('ten times as many unknown access annotations', () => {
+  const { readAnnotations } = loadModule<typeof Annotations>('annotations/read');
+  const { checkAnnotations } = loadModule<typeof RouteAnnotations>('gateway/annotations');
+
+  it.each([
+    ['an Ingress', (instance: Instance) => readAnnotations(instance).blocked],
+    ['a route', (instance: Instance) => checkAnnotations(instance, 'HTTPRoute', 'requests get a 403')],
+  ])('cost %s at most eleven times the searches', (_, isClosed) => {
+    const growth = growthOfSearches(1_000, (size) => {
+      const keys = Array.from({ length: size }, (__, at) => `nginx.ingress.kubernetes.io/auth-x${10_000 + at}`);
+      const metadata = { annotations: Object.fromEntries(keys.map((key) => [key, 'yes'])) };
+      expect(isClosed(instanceOf({}, { item: { metadata }, event: () => undefined }))).toBeTruthy();
+    });
+
+    expect(growth).toBeLessThan(11);
   });
 });
 

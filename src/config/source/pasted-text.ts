@@ -12,9 +12,10 @@ const NO_BREAK_SPACE = /(?<=^[ -]*|[:,])\u00a0|\u00a0(?=#|$)/m;
 /** @param source The whole text, of which `document` is a part. */
 export function pasteMistake(document: Document.Parsed, source: string): PasteMistake | undefined {
   const [start, , end] = document.range;
-  const fence = source.slice(start, end).search(/^(```|~~~)/m);
+  const own = source.slice(start, end);
+  const fence = own.search(/^(```|~~~)/m);
   if (fence !== -1) return { offset: start + fence, message: 'is a Markdown code fence; delete the line' };
-  if (!source.includes('\u00a0')) return undefined;
+  if (!own.includes('\u00a0')) return undefined;
   let offset: number | undefined;
   visit(document, {
     Scalar(_key, { type, range }) {

@@ -31,7 +31,8 @@ export function normalizeLineEnds(text: string): string {
 }
 
 /** Parses the one document of a text; empty ones beside it are passed over. Keys that stand twice are left to the reader. */
-export function parseYamlText(text: string): YamlText {
+export function parseYamlText(given: string): YamlText {
+  const text = normalizeLineEnds(given);
   const lines = linesOf(text);
   const broken = (...mistakes: readonly SyntaxMistake[]): YamlText => ({ kind: 'broken', mistakes, lines });
   if (text.length > MAX_CHARACTERS)

@@ -51,13 +51,13 @@ export function isForeign(key: string): boolean {
 /** Tells the author about annotations that have no effect. Returns whether the routes must refuse all requests. */
 export function reportForeign(instance: Instance, keys: string[]): boolean {
   const relevant = keys.filter((key) => !isRedundant(key, instance)).sort();
-  const rules = relevant.filter((key) => featureOf(key) && !isOptOut(key, instance));
+  const byIsRule = Map.groupBy(relevant, (key) => featureOf(key) !== undefined && !isOptOut(key, instance));
+  const [rules = [], ignored = []] = [byIsRule.get(true), byIsRule.get(false)];
   const blocks = instance.extraContext.unsupportedAccessRules !== 'warn';
   for (const key of rules) {
     if (blocks) rejectRule(instance, key);
     else warn(instance, 'AccessRuleIgnored', `${key} is not enforced; requests pass without this check`);
   }
-  const ignored = relevant.filter((key) => !rules.includes(key));
   if (instance.extraContext.migrationReport)
     for (const annotation of ignored) warnIgnored(instance, [annotation], { differs: true, annotation });
   else if (ignored.length > 0) warnIgnored(instance, ignored);

@@ -76,7 +76,7 @@ function checkAnnotationKeys(
     .sort();
   if (keys.length === 0) return [];
 
-  const access = new Set(accessAnnotationKeys(annotations).filter((key) => keys.includes(key)));
+  const access = new Set(keys).intersection(new Set(accessAnnotationKeys(annotations)));
   // Raw configuration, and another controller's name under this prefix, can be meant to restrict access too.
   for (const key of keys) if (isOwn(key) && featureOfName(key.slice(PREFIX.length))) access.add(key);
   const reason = `this access annotation is not enforced on ${kind}s`;

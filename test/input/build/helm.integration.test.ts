@@ -95,6 +95,11 @@ describe('a release without its chart', () => {
     expect(flux({ chart: IN_GIT, ...spec })).toMatchObject(expected);
   });
 
+  it('renders a chart with a template that has only comments and many blank lines', () => {
+    const root = tree(chart('web', { 'templates/a-note.yaml': `# A license${'\n'.repeat(60)}# A note\n` }));
+    expect(routesOf(flux({ chart: IN_GIT }, [], { root }))).toEqual(['shop/web default.example.com']);
+  });
+
   it('keeps the values of a Secret out of an error', () => {
     const root = tree(chart('web', { 'templates/fail.yaml': '{{ fail .Values.host }}' }));
     const secret = object('Secret', 'values', { stringData: { 'values.yaml': 'host: hunter2' } });

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CLUSTER_SCOPED } from '../../../config/resources/cluster-scoped.js';
-import { parseManifests } from '../../../manifests/manifest.js';
+import { documentsOf, parseManifests } from '../../../manifests/manifest.js';
 import { isRecord } from '../../../util/is-record.js';
 import { runProgram } from '../run-program.js';
 import { removeDirectory, temporaryDirectory } from '../temporary.js';
@@ -93,9 +93,7 @@ function runHelm(chart: string, { releaseName, namespace, values, flags }: Templ
       const isOpen = namespace !== '' && textAt(value, 'metadata.namespace') === '' && !CLUSTER_SCOPED.has(object.kind);
       return isOpen ? mergeValues(value, { metadata: { namespace } }) : value;
     }),
-    sources: [...text.matchAll(/^# Source: [^/]+\/(.+)\n(?:\s*#.*\n|\s*\n)*(?!---)\s*[^#\s]/gm)].map(
-      ([, path = '']) => path,
-    ),
+    sources: documentsOf(text).flatMap((document) => sourceOf(document.text) ?? []),
   };
 }
 
@@ -111,4 +109,10 @@ function withoutRandom(one: unknown, other: unknown): unknown {
   const [words = [], otherWords = []] = [one, String(other)].map((text) => text.split(/([.\s-])/));
   if (words.length !== otherWords.length) return 'generated';
   return words.map((word, index) => (word === otherWords[index] ? word : 'generated')).join('');
+}
+
+/** The template that Helm names at the start of a document, unless the document has only comments. */
+function sourceOf(document: string): string | undefined {
+  const hasContent = document.split('\n').some((line) => !/^(?:---|\s*(?:#|$))/.test(line));
+  return hasContent ? /^# Source: [^/\n]+\/(.+)$/m.exec(document)?.[1] : undefined;
 }
