@@ -1,10 +1,7 @@
 import type { CertificateRecord } from './declaration.js';
 import { patternsOf } from './hosts.js';
-import { type Listener, type Requests, type Route, Router } from './router.js';
+import { FEW_ROUTES, type Listener, type Requests, type Route, Router } from './router.js';
 import { reversed, scan } from './traffic-index.js';
-
-/** With more routes, a host's are looked up by path instead of being tried one by one. */
-const FEW_ROUTES = 32;
 
 /** Looks up each host once, for a caller that resolves every route. */
 export class MemoizedRouter extends Router {
@@ -18,12 +15,14 @@ export class MemoizedRouter extends Router {
     return this.#once(['certificate', entryPoint, host], () => super.certificates(entryPoint, host));
   }
 
-  override onPath(requests: Requests, table: string, host: string): Route[] {
+  override onPath(requests: Requests, table: string, host: string, mustCover = false): Route[] {
     const lists = [...patternsOf(host)].map((pattern) => {
       const parts = [requests.entryPoint, table, reversed(pattern)];
       return this.#once(['route', ...parts], () => scan(this.index, 'route', parts));
     });
-    return lists.some(({ length }) => length > FEW_ROUTES) ? super.onPath(requests, table, host) : lists.flat();
+    return lists.some(({ length }) => length > FEW_ROUTES)
+      ? super.onPath(requests, table, host, mustCover)
+      : lists.flat();
   }
 
   #once<T>(parts: readonly string[], find: () => T): T {

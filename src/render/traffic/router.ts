@@ -3,6 +3,7 @@ import { parseInstanceKey } from '../protocol/keys.js';
 import type { CertificateRecord, Condition, Declaration, PathRegex, RouteRecord } from './declaration.js';
 import { certificateOwnerOf, type Handoff, handoffOf, sharingOf } from './handoffs.js';
 import { patternsOf, singleLabelPatternsOf } from './hosts.js';
+import { RouteSieve } from './route-sieve.js';
 import { first, matchKey, prefixesIn, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
 
 export type Route = Declaration<'route'>;
@@ -22,10 +23,14 @@ export interface Resolution {
 }
 
 const PATH_ORDER = { exact: 0, regex: 1, prefix: 1, 'string-prefix': 1, default: 2 };
+/** With more routes than this, a lookup does not try them one by one. */
+export const FEW_ROUTES = 32;
 const compiled = new WeakMap<object, BoundedRegex>();
 
 /** Finds the route of requests in the declarations of one render. */
 export class Router {
+  readonly #sieves = new Map<string, RouteSieve>();
+
   constructor(
     readonly index: TrafficIndex,
     /** Is told of the work done, and may throw to end it. */
@@ -85,8 +90,9 @@ export class Router {
     this.spend(1);
     const listener = this.listener(entryPoint, host);
     if (listener?.record.failure !== undefined) return { listener, route: undefined };
-    const candidates = this.onPath(requests, '', host);
-    if (listener) candidates.push(...this.onPath(requests, listener.record.table, listener.record.aliasOf ?? host));
+    const candidates = this.onPath(requests, '', host, true);
+    if (listener)
+      candidates.push(...this.onPath(requests, listener.record.table, listener.record.aliasOf ?? host, true));
     const covering = candidates.filter(({ record }) => this.#covers(record, requests)).sort(byPrecedence);
     // A regular expression may match the path that stands for a set of requests, and still leave most of the set to its own route.
     const isOwn = ({ record }: Route): boolean => samePath(record, requests);
@@ -108,8 +114,11 @@ export class Router {
     return false;
   }
 
-  /** The routes of a table whose host includes this one, and whose path may include that of the requests. */
-  onPath(requests: Requests, table: string, host: string): Route[] {
+  /**
+   * The routes of a table whose host includes this one, and whose path may include that of the requests.
+   * @param mustCover Routes that do not take all of the requests may be left out.
+   */
+  onPath(requests: Requests, table: string, host: string, mustCover = false): Route[] {
     const { entryPoint } = requests;
     const routes: Route[] = [];
     if (first(this.index, 'route', [entryPoint, table]) === undefined) return routes;
@@ -118,12 +127,27 @@ export class Router {
       if (first(this.index, 'route', parts) === undefined) continue;
       // Regular expressions have the empty path.
       for (const path of prefixesIn(this.index, parts, `${samplePath(requests)}/`, this.spend)) {
-        const found = scan(this.index, 'route', [...parts, path]);
+        const found = mustCover
+          ? this.#mayCover([...parts, path], requests)
+          : scan(this.index, 'route', [...parts, path]);
         this.spend(found.length);
         for (const route of found) routes.push(route);
       }
     }
     return routes;
+  }
+
+  #mayCover(parts: readonly string[], requests: Requests): readonly Route[] {
+    const key = parts.join('\0');
+    let sieve = this.#sieves.get(key);
+    if (sieve === undefined) {
+      const routes = scan(this.index, 'route', parts);
+      if (routes.length <= FEW_ROUTES) return routes;
+      this.spend(routes.length);
+      sieve = this.#sieves.getOrInsert(key, new RouteSieve(routes));
+    }
+    const paths = [true, false].map((isWhole) => decodedFor({ isWhole }, samplePath(requests)));
+    return sieve.pass(requests, paths);
   }
 
   #covers(route: RouteRecord, requests: Requests): boolean {
@@ -191,7 +215,7 @@ export class Router {
 }
 
 /** An expression for the whole path sees a control character as "?". */
-function decodedFor({ isWhole }: PathRegex, path: string): string {
+function decodedFor({ isWhole }: Pick<PathRegex, 'isWhole'>, path: string): string {
   const printable = isWhole === true ? path.replace(/%(?:[01].|7F)/g, '?') : path;
   return printable.replace(/%([0-9A-F]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
