@@ -1,4 +1,5 @@
 // Each step against overload, on each way into the proxy. The test writes the cgroup's files, so it decides how full the proxy is.
+import { spawnSync } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
@@ -30,6 +31,7 @@ const STALLED = 80;
 const FEW = 6;
 /** More than a sixteenth of `maxconn`. */
 const MANY_CLIENTS = 140;
+const isOld = spawnSync('haproxy', ['-cc', 'version_atleast(3.0)']).status !== 0;
 
 type PortName = 'http' | 'https' | 'service' | 'neighbor' | 'gatewayHttp' | 'gatewayHttps' | 'mixed' | 'tcp' | 'tls';
 
@@ -173,8 +175,8 @@ it.each(Object.entries(WAYS))('refuses and then ends only the stalled traffic of
   await until(async () => (await ended()) - endedBefore >= STALLED - FEW, WAIT_MS, 'the next step');
   await until(async () => !(await isAt('end')), WAIT_MS, 'the end of that step');
   expect((await ended()) - endedBefore).toBeLessThanOrEqual(STALLED);
-  // HAProxy closes a connection that it has ended only when the client has taken what was left.
-  if (way.isConnection) for (const socket of stalled) socket.resume();
+  // HAProxy closes a connection that it has ended only when the client has taken what was left. 2.6 does so for HTTP too.
+  if (way.isConnection || isOld) for (const socket of stalled) socket.resume();
   await until(() => sending['/files/stalled'] <= FEW, WAIT_MS, 'the end of the stalled transfers');
   expect(await Promise.all(unaffected.map(statusOf))).toEqual(['200', '200', '200']);
   expect(sending['/files/moving']).toBe(1);
@@ -193,7 +195,9 @@ it('closes new HTTP connections after their response, and no connection that is 
 
   for (const [name, way] of Object.entries(WAYS)) {
     const isClosed = /^connection: close/im.test(await ask(way));
-    expect({ name, isClosed }).toEqual({ name, isClosed: !way.isConnection });
+    // Before HAProxy 3.0, each frontend counts only its own connections.
+    const isCounted = !isOld || way.port === 'http' || way.port === 'https';
+    expect({ name, isClosed }).toEqual({ name, isClosed: isCounted && !way.isConnection });
   }
 });
 

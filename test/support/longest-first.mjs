@@ -19,6 +19,7 @@ const LONG = [
   'e2e/follow',
   'cases/cases.integration',
   'overload/mixed-workloads.integration',
+  'overload/frontends.integration',
   'controller/heavy-traffic.integration',
   'mistakes/references.integration',
   'app/iterations/fallback.integration',

@@ -112,6 +112,22 @@ frontend f
     clients[1]?.destroy();
   });
 
+  it('ends old workers by the memory limit that was measured last', async () => {
+    publish('one', `global\n  nbthread 16\n${saying('one').replace('5s', '1h')}`);
+    await start();
+    const cuts: object[] = [];
+    const cutsWith = async (bytes: number): Promise<number> => {
+      const client = connect(port, '127.0.0.1').on('error', String).unref();
+      client.write('GET / HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\n');
+      await once(client, 'data');
+      const listeners = { memoryLimit: () => bytes, onCut: (cut: object) => void cuts.push(cut) };
+      await reloadBySocket(target(), 20_000, new AbortController().signal, listeners);
+      return cuts.length;
+    };
+
+    expect([await cutsWith(300e6), await cutsWith(300e6), await cutsWith(30e6)]).toEqual([0, 0, 2]);
+  });
+
   it('that cannot bind serves the configuration before', async () => {
     publish('one', saying('one'));
     await start();
