@@ -197,5 +197,5 @@ describe('a proxy with little memory, which no follower measures,', () => {
 it('TCP services have their own counters without Gateway API', async () => {
   const spec = { watchedResources: { gateways: { enabled: false } } };
   const files = await renderChecked([], { tcpServices: { 5432: 'shop/db:80' } }, spec);
-  expect(files.get('haproxy.cfg')).toContain('track-sc1 so_name,field(2,_),sha1\n');
+  expect(files.get('haproxy.cfg')).toContain('track-sc1 so_name,field(1,_),field(-1,:),sha1\n');
 });

@@ -169,7 +169,8 @@ it.each(Object.entries(WAYS))('refuses and then ends only the stalled traffic of
   expect(await statusOf(way)).toBe(refusal);
   expect(await Promise.all(unaffected.map(statusOf))).toEqual(['200', '200', '200']);
   expect(sending['/files/stalled']).toBe(STALLED);
-  const [trimsBefore, endedBefore] = [await trims(), await ended()];
+  const trimsBefore = await trims();
+  const endedBefore = await ended();
 
   fill(0.85);
   await until(async () => (await ended()) - endedBefore >= STALLED - FEW, WAIT_MS, 'the next step');

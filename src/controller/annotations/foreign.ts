@@ -52,7 +52,8 @@ export function isForeign(key: string): boolean {
 export function reportForeign(instance: Instance, keys: string[]): boolean {
   const relevant = keys.filter((key) => !isRedundant(key, instance)).sort();
   const byIsRule = Map.groupBy(relevant, (key) => featureOf(key) !== undefined && !isOptOut(key, instance));
-  const [rules = [], ignored = []] = [byIsRule.get(true), byIsRule.get(false)];
+  const rules = byIsRule.get(true) ?? [];
+  const ignored = byIsRule.get(false) ?? [];
   const blocks = instance.extraContext.unsupportedAccessRules !== 'warn';
   for (const key of rules) {
     if (blocks) rejectRule(instance, key);

@@ -139,9 +139,11 @@ export function every<S extends keyof Sections>(
   test: (declaration: Declaration<Sections[S]>) => boolean,
 ): boolean {
   const prefix = join(section, ...parts, '');
-  const stopAtFailure = (_: string, one: Declaration) =>
-    test(one as Declaration<Sections[S]>) ? undefined : { break: false };
-  return index.forRange(prefix, `${prefix}\uffff`, false, stopAtFailure) !== false;
+  for (const [key, declaration] of index.entries(prefix)) {
+    if (!key.startsWith(prefix)) break;
+    if (!test(declaration as Declaration<Sections[S]>)) return false;
+  }
+  return true;
 }
 
 /** The first declaration that `scan` would return. */

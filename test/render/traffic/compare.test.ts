@@ -92,9 +92,11 @@ it('traces a request without visiting the other objects of its host, unless it l
   const request = { scheme: 'https', host: 'a.test', port: 443, target: '/', method: 'GET', headers: [] } as const;
   const visits = (size: number, findsNearest: boolean): number => {
     let count = 0;
-    const counting = oneHost(size).mapValues(
-      (declaration) => new Proxy(declaration, { get: (...args) => (count++, Reflect.get(...args)) }),
-    );
+    const get = (target: object, field: PropertyKey): unknown => {
+      count++;
+      return Reflect.get(target, field);
+    };
+    const counting = oneHost(size).mapValues((declaration) => new Proxy(declaration, { get }));
     expect(traceRequest(KINDS, counting, request, findsNearest)).toMatchObject([{ refusal: { status: 404 } }]);
     return count;
   };

@@ -66,7 +66,8 @@ it('finds the same route among many as a router that tries each', async () => {
   await fc.assert(
     fc.property(routes, singles, (declared, sent) => {
       const index = indexOf(declared);
-      const [router, plain] = [new Router(index), new RouterWithoutSieves(index)];
+      const router = new Router(index);
+      const plain = new RouterWithoutSieves(index);
       for (const match of [...declared, ...sent]) {
         const requests = { ...SITE, ...match } as Requests;
         expect(router.resolve(requests).route).toBe(plain.resolve(requests).route);
