@@ -136,6 +136,21 @@ export function scan<S extends keyof Sections>(
   return found as Declaration<Sections[S]>[];
 }
 
+/** Whether all that `scan` would return pass the test. It stops at the first that does not. */
+export function every<S extends keyof Sections>(
+  index: TrafficIndex,
+  section: S,
+  parts: readonly string[],
+  test: (declaration: Declaration<Sections[S]>) => boolean,
+): boolean {
+  const prefix = join(section, ...parts, '');
+  for (const [key, declaration] of index.entries(prefix)) {
+    if (!key.startsWith(prefix)) break;
+    if (!test(declaration as Declaration<Sections[S]>)) return false;
+  }
+  return true;
+}
+
 /** The first declaration that `scan` would return. */
 export function first<S extends keyof Sections>(
   index: TrafficIndex,
