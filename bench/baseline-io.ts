@@ -1,4 +1,3 @@
-import { magnitudeOf } from '../src/render/protocol/keys.js';
 import { backendHead, profileHead, sectionOf } from '../src/render/effects/declared-plan.js';
 import { planMount } from '../src/render/output/output-io.js';
 import type { StoredObject } from '../src/store/canonical.js';
@@ -87,8 +86,12 @@ export class BaselineIo implements TemplateIo {
     return this.groups.get(group)?.publications.get(cell)?.size ?? 0;
   }
 
-  magnitude(group: string, cell: string): number {
-    return magnitudeOf(this.count(group, cell));
+  exceeds(group: string, cell: string, limit: number): boolean {
+    return this.count(group, cell) > limit;
+  }
+
+  selects(group: string, cell: string, key: string, text: string): boolean {
+    return this.select(group, cell, key) === text;
   }
 
   hasPassed(moment: number): boolean {

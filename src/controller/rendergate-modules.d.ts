@@ -62,8 +62,10 @@ declare module 'rendergate' {
     selectValues(group: string, cell: string): readonly any[];
     /** Number of keys of the cell. */
     count(group: string, cell: string): number;
-    /** That number, rounded up to a power of two. The caller runs again only when this result changes. */
-    magnitude(group: string, cell: string): number;
+    /** Whether that number is above a power of two. The caller runs again only when the answer changes. */
+    exceeds(group: string, cell: string, limit: number): boolean;
+    /** Whether the winner's value is this text. The caller runs again only when the answer changes. */
+    selects(group: string, cell: string, key: string, text: string): boolean;
   }
 
   type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };

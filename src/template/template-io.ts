@@ -15,7 +15,8 @@ export interface TemplateIo {
   select(group: string, cell: string, key: string): unknown;
   selectValues(group: string, cell: string): readonly unknown[];
   count(group: string, cell: string): number;
-  magnitude(group: string, cell: string): number;
+  exceeds(group: string, cell: string, limit: number): boolean;
+  selects(group: string, cell: string, key: string, text: string): boolean;
   event(type: 'Normal' | 'Warning', reason: string, message: string, options?: EventOptions): void;
   /** Patch of the source object's status; once an instance. */
   status(patch: unknown): void;

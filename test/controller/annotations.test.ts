@@ -45,7 +45,7 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
     sections
       .find((text) => text.split(/\s/)[0] === sectionOf(`shop_${name}_web_80`))
       ?.replace(/\S+/, '')
-      .replace(/# Ingress .*\n/, '')
+      .replace(/# (Ingress|Shared) .*\n/, '')
       .trim();
   const silent = examples
     .map(([name]) => name)

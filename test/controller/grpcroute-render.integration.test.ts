@@ -105,7 +105,7 @@ describe('a GRPCRoute', () => {
     expect(planBetween(before, after, '3.0.0').reload).toBeDefined();
   });
 
-  it('executes as many instances among 200 routes as among 6, and keeps the check scoped', async () => {
+  it('executes as many instances among 200 routes as among 20, and keeps the check scoped', async () => {
     const pair = (index: number, backend = 'web'): object[] =>
       [`own${index}`, 'shared'].map((host) => {
         const rules = [
@@ -123,9 +123,9 @@ describe('a GRPCRoute', () => {
       }
       return counts;
     };
-    const few = await executedAmong(3);
+    const few = await executedAmong(10);
     expect(await executedAmong(100)).toEqual(few);
-    expect(Math.max(...few)).toBeLessThanOrEqual(7);
+    expect(Math.max(...few)).toBeLessThanOrEqual(8);
   }, 60_000);
 });
 

@@ -14,9 +14,9 @@ const pair = (index: number, backend?: string): object[] =>
   [`own${index}`, 'shared'].map((host) => route(host, index, backend));
 const pairs = (count: number): object[] => Array.from({ length: count }, (_, index) => pair(index)).flat();
 
-it('executes as many instances with 200 routes as with 6, and keeps the check scoped', async () => {
+it('executes as many instances with 200 routes as with 20, and keeps the check scoped', async () => {
   const services = [...service('a', 'web', 8001), ...service('a', 'next', 8002)];
-  const cluster = await openCluster([gatewayClass, gateway('a', 'edge'), ...services, ...pairs(3)], {
+  const cluster = await openCluster([gatewayClass, gateway('a', 'edge'), ...services, ...pairs(10)], {
     gateway: { staticAddresses: ['192.0.2.0/24'], service: { selector: { app: 'haproxy' } } },
   });
   const measure = async (): Promise<number[]> => {
@@ -35,8 +35,8 @@ it('executes as many instances with 200 routes as with 6, and keeps the check sc
   };
   const small = await measure();
   await cluster.store(...pairs(100));
-  expect((await cluster.files()).get('haproxy.cfg')?.match(/^backend route:/gm)).toHaveLength(200);
+  expect((await cluster.files()).get('httproutes.map')?.match(/^=own\d+/gm)).toHaveLength(100);
   expect(await measure()).toEqual(small);
-  // An added route also updates attachedRoutes.
-  expect(small.slice(0, 4)).toEqual([6, 6, 7, 7]);
+  // The oldest route hands its shared backend over, and an added route also updates attachedRoutes.
+  expect(small.slice(0, 4)).toEqual([8, 7, 8, 8]);
 }, 60_000);

@@ -44,7 +44,7 @@ describe('a profile', () => {
 
   it('is shared by Ingresses with the same annotations, whose backends have only servers', async () => {
     const pairs = examples.flatMap(({ name, example }) => ['a', 'b'].map((ns) => site(ns, name, { [name]: example })));
-    const sections = await sectionsOf(await open([...base, ...pairs]));
+    const sections = await sectionsOf(await open([...base, ...pairs], { sharedBackends: false }));
     const backends = examples.map(({ name }) => [`a_${name}_web_80`, `b_${name}_web_80`]);
     backends.push(['a', 'b'].map((ns) => `redirect:www.from-to-www-redirect.${ns}.test`));
     for (const names of backends) {

@@ -45,6 +45,9 @@ describe('the servers', () => {
     await cluster.store(...pods('web', 60));
     expect(executed(cluster)).toBe(1);
     expect((await cluster.review(users[199])).executed).toBeLessThan(10);
+    const handover = await cluster.review(users[0], 'DELETE');
+    expect(handover.executed).toBeLessThan(10);
+    expect(String(handover.warnings)).not.toContain('takes over');
 
     const cold = await openCluster([...edge, ...pods('web', 60), ...users.slice(0, 199)]);
     expect(await cluster.files()).toEqual(await cold.files());
@@ -104,7 +107,9 @@ it('gives an object with any annotation the rules and servers that it has withou
   const sectionsWith = async (settings) => {
     const files = await (await openCluster(objects, settings)).files();
     const sections = splitSections(files.get('haproxy.cfg')).filter(({ keyword }) => keyword === 'backend');
-    const texts = new Map(sections.map(({ name, text }) => [name, text.replace(name, '').replace(/# Ingress .*/, '')]));
+    const texts = new Map(
+      sections.map(({ name, text }) => [name, text.replace(name, '').replace(/# (Ingress|Shared) .*/, '')]),
+    );
     const targets = [...files.get('paths.map').matchAll(/ (shop_[^@\s]+)(?:@(\S+))?$/gm)];
     return new Map(targets.map(([, name, shared]) => [name, { shared, text: texts.get(shared ?? name).trim() }]));
   };

@@ -49,7 +49,10 @@ it('another namespace takes a request or leaves it alone', async () => {
   const origin = await startOrigin('web');
   const services = NAMESPACES.flatMap((namespace) => SERVICES.flatMap((name) => service(namespace, name, origin.port)));
   const withBackend = (config: string): string =>
-    config.replace('\nfrontend http\n', '$&  http-after-response set-header x-backend %[be_name]\n');
+    config.replace(
+      '\nfrontend http\n',
+      '$&  http-after-response set-header x-backend %[be_name,concat(@,txn.own_backend),word(-1,@)]\n',
+    );
   const objects = [...classes, ...services, ...cases.flatMap((one) => one.objects)];
   const proxy = await openGatewaySite(objects, { nbthread: 1 }, {}, withBackend);
   const ask = async (host: string, path: string) => {

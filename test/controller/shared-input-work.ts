@@ -35,7 +35,10 @@ for (const name of PARSERS) {
   });
 }
 
-const spec = { extends: 'shipped', extraContext: { gateway: { service: { selector: { app: 'haproxy' } } } } };
+const spec = {
+  extends: 'shipped',
+  extraContext: { sharedBackends: false, gateway: { service: { selector: { app: 'haproxy' } } } },
+};
 const document = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'test' }, spec };
 const config = parseConfig(JSON.stringify(document), 'test.yaml', templateReader(PROJECT_ROOT));
 const clusters = (await json(process.stdin)) as ObjectChange[][];

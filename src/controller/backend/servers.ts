@@ -1,6 +1,6 @@
 import { type Compatibility, isIp, type SafeText, sha256, text } from 'rendergate';
 import { isPort, listOf } from '../common/fields.js';
-import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
 import type { Endpoint, EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
 import { reportNewDefault } from '../common/new-defaults.js';
@@ -54,7 +54,7 @@ export function lookUpServers(
   if (service.spec?.type !== 'ExternalName') {
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`, SAME_IN_NGINX);
     const clusterIp = service.spec?.clusterIP;
-    const maxServers = instance.maxServers?.(target) ?? Infinity;
+    const { max: maxServers = Infinity, seed } = instance.serverLimit?.(target) ?? {};
     if (maxServers === 0 && !viaClusterIp) return { servers: [] };
     // By default, a backend with the cluster IP does not depend on the endpoints.
     const isJudged = !viaClusterIp || Object.keys(extraContext.destinations ?? {}).length > 0;
@@ -82,7 +82,7 @@ export function lookUpServers(
     const cause = `many backends of this namespace with different rules lead to Service ${name}`;
     const fix = 'give more of their objects the same annotations';
     warn(instance, 'TooManyEndpoints', `${cause}, so each uses ${maxServers} of its endpoints; ${fix}`);
-    return { ...found, servers: stableSubset(found.servers, maxServers, objectKey(instance)) };
+    return { ...found, servers: stableSubset(found.servers, maxServers, seed) };
   }
 
   const { externalName } = service.spec;

@@ -61,7 +61,7 @@ export function publishUses(instance: Instance, services: UsedService[]): void {
 
 export function usesCrowdedService(instance: Instance, services: UsedService[]): boolean {
   const { group } = planningOf(instance);
-  return cellsOf(instance, services).some((cell) => instance.shared.magnitude(group, cell) > MAX_USERS);
+  return cellsOf(instance, services).some((cell) => instance.shared.exceeds(group, cell, MAX_USERS));
 }
 
 function cellsOf(instance: Instance, services: UsedService[]): `leading to ${string}`[] {
@@ -110,7 +110,7 @@ export function publishClaims(instance: Instance, rank: Rank, claims: Claim[]): 
 /** The section that takes the requests of a backend. Undefined if that is its own. */
 export function sharedSectionOf({ shared }: Reader, backend: string): string | undefined {
   const section = shared.select('backend-claims', 'section', backend);
-  return section !== undefined && shared.magnitude('backend-claims', `sharers of ${section}`) > 1 ? section : undefined;
+  return section !== undefined && shared.exceeds('backend-claims', `sharers of ${section}`, 1) ? section : undefined;
 }
 
 /** What a map has after the name of a backend: "@SECTION", or nothing. */
@@ -122,7 +122,7 @@ export function sectionSuffix(reader: Reader, backend: string): string {
 /** Whether the section of the backend is written for another one. */
 export function isWrittenElsewhere(reader: Reader, backend: string): boolean {
   const section = sharedSectionOf(reader, backend);
-  return section !== undefined && reader.shared.select('backend-claims', 'writer', section) !== backend;
+  return section !== undefined && !reader.shared.selects('backend-claims', 'writer', section, backend);
 }
 
 /** Whether the frontends need the rules for shared sections. */
@@ -135,26 +135,35 @@ export function beforeClaims<T extends Instance>(instance: T): T & Instance {
   const { shared } = instance;
   const select: Shared['select'] = (group, cell, key) =>
     group === 'backend-claims' ? undefined : shared.select(group, cell, key);
-  return { ...silenced(instance), shared: { ...shared, select }, maxServers: () => 0 };
+  return { ...silenced(instance), shared: { ...shared, select }, serverLimit: () => ({ max: 0 }) };
 }
 
-/** The instance with the `maxServers` that follows from its claims. */
+/** The instance with the `serverLimit` that follows from its claims. */
 export function withServerLimits<T extends Instance>(instance: T): T & Instance {
   const { shared, renderSubject, extraContext } = instance;
   const claimed = shared.select('backend-claims', 'backends', objectId(instance));
   if (!claimed) return instance;
-  const maxServers = (target: ServiceName): number => {
+  const serverLimit: Instance['serverLimit'] = (target) => {
     const key = serviceKey(instance, target);
     const backends = Object.hasOwn(claimed, key) ? claimed[key] : undefined;
-    if (!backends) return Infinity;
+    if (!backends) return undefined;
+    const written = backends.find((name) => !isWrittenElsewhere(instance, name));
     // A migration reports the unusable endpoints of each Ingress.
-    if (!extraContext.migrationReport && backends.every((name) => isWrittenElsewhere(instance, name))) return 0;
-    const copies = shared.magnitude('backend-claims', `copies of ${key}`);
-    if (copies === 1) return Infinity;
-    const services = shared.magnitude('backend-claims', `crowded in ${renderSubject.namespace}`);
-    return Math.max(MIN_SERVERS, Math.floor(NAMESPACE_SERVERS / services / copies));
+    if (written === undefined) return extraContext.migrationReport ? undefined : { max: 0 };
+    const copies = roundedCount(instance, `copies of ${key}`);
+    if (copies === 1) return undefined;
+    const services = roundedCount(instance, `crowded in ${renderSubject.namespace}`);
+    const max = Math.max(MIN_SERVERS, Math.floor(NAMESPACE_SERVERS / services / copies));
+    return { max, seed: sharedSectionOf(instance, written) ?? written };
   };
-  return { ...instance, maxServers };
+  return { ...instance, serverLimit };
+}
+
+/** Up to a power of two, so that few changes run its readers. */
+function roundedCount({ shared }: Reader, cell: `${'copies of' | 'crowded in'} ${string}`): number {
+  let count = 1;
+  while (shared.exceeds('backend-claims', cell, count)) count *= 2;
+  return count;
 }
 
 function serviceKey({ renderSubject }: Instance, { namespace, service }: ServiceName): string {

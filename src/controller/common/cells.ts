@@ -48,7 +48,8 @@ export interface Shared {
   select<G extends Group, C extends Cell<G>>(group: G, cell: C, key: string): Cells[G][C] | undefined;
   selectValues<G extends Group, C extends Cell<G>>(group: G, cell: C): readonly Cells[G][C][];
   count<G extends Group>(group: G, cell: Cell<G>): number;
-  magnitude<G extends Group>(group: G, cell: Cell<G>): number;
+  exceeds<G extends Group>(group: G, cell: Cell<G>, limit: number): boolean;
+  selects<G extends Group>(group: G, cell: Cell<G>, key: string, text: string): boolean;
 }
 
 /** Routes have their own group of `PlanningCells`, and their own directory for the cell `secret-file`. */

@@ -73,8 +73,11 @@ export interface Instance<Item = KubernetesObject> {
   clock?: Clock;
   /** Only the components that publish plans have it. */
   http?: HttpAccessor;
-  /** Only the components that write backends can have it. With 0, the endpoints of the Service are not read. */
-  maxServers?: (service: { namespace: string; service: string }) => number;
+  /**
+   * Only the components that write backends can have it. With a `max` of 0, the endpoints of the Service are not read.
+   * The `seed` decides which of them are used if there are more.
+   */
+  serverLimit?: (service: { namespace: string; service: string }) => { max: number; seed?: string } | undefined;
   event: (type: 'Normal' | 'Warning', reason: string, message: string, options?: EventOptions) => void;
 }
 

@@ -53,10 +53,15 @@ export const selectValuesKey = (group: string, cell: string): string => joined('
 /** Whether the key's publications are ranked. */
 export const rankingKey = (group: string, cell: string, key: string): string => joined('ranking', group, cell, key);
 export const countKey = (group: string, cell: string): string => joined('count', group, cell);
-/** That count as `magnitudeOf` rounds it. */
-export const magnitudeKey = (group: string, cell: string): string => joined('magnitude', group, cell);
-/** Rounds up to a power of two. */
-export const magnitudeOf = (count: number): number => (count < 2 ? count : 2 ** (32 - Math.clz32(count - 1)));
+/** Whether that count is above a power of two. */
+export const exceedsKey = (group: string, cell: string, limit: number): string =>
+  joined('exceeds', group, cell, String(limit));
+/** Whether the winning value is this text. */
+export const selectsKey = (group: string, cell: string, key: string, text: string): string =>
+  joined('selects', group, cell, key, text);
+/** A longer text, such as a file, would make that key expensive. */
+export const isSelectable = (value: unknown): value is string =>
+  typeof value === 'string' && value.length <= 1_024 && !value.includes(SEPARATOR);
 /** The declaration of a backend, or of a profile, that is in force. */
 export const backendKey = (name: string): string => joined('backend', name);
 export const profileKey = (name: string): string => joined('profile', name);

@@ -3,7 +3,7 @@ import { sameHttpContent } from '../../store/http-store.js';
 import { isRanked, sameText, sameWinner } from '../effects/contribution.js';
 import { BACKENDS } from '../effects/declared-plan.js';
 import type { PlannedRender } from '../effects/backend-plan.js';
-import { magnitudeOf, parseInputKey } from '../protocol/keys.js';
+import { parseInputKey } from '../protocol/keys.js';
 import { sameList } from '../stages/instance-result.js';
 
 /** Whether two renders give the same value for an input. */
@@ -26,8 +26,10 @@ export function sameAnswer(input: string, left: PlannedRender, right: PlannedRen
       return sameList(...both((render) => render.winners(first, second)), sameText);
     case 'count':
       return left.count(first, second) === right.count(first, second);
-    case 'magnitude':
-      return magnitudeOf(left.count(first, second)) === magnitudeOf(right.count(first, second));
+    case 'exceeds':
+      return Object.is(...both((render) => render.count(first, second) > Number(third)));
+    case 'selects':
+      return Object.is(...both((render) => render.winner(first, second, third)?.value === rest[2]));
     case 'http':
       return sameHttpContent(...both((render) => render.content(input)));
     case 'clock':

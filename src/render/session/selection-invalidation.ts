@@ -1,6 +1,14 @@
 import { type Contribution, isRanked, sameText, sameWinner } from '../effects/contribution.js';
 import type { WinnerChange } from '../effects/contribution-index.js';
-import { countKey, magnitudeKey, magnitudeOf, rankingKey, selectKey, selectValuesKey } from '../protocol/keys.js';
+import {
+  countKey,
+  exceedsKey,
+  isSelectable,
+  rankingKey,
+  selectKey,
+  selectsKey,
+  selectValuesKey,
+} from '../protocol/keys.js';
 
 export type GroupWinnerChange = WinnerChange & { readonly group: string };
 type PreviousWinner = Omit<GroupWinnerChange, 'after'>;
@@ -44,12 +52,15 @@ export class SelectionInvalidation {
       if (sameText(before, after)) continue;
       this.invalidate(selectKey(group, cell, key));
       this.invalidate(selectValuesKey(group, cell));
+      for (const value of [before?.value, after?.value])
+        if (isSelectable(value)) this.invalidate(selectsKey(group, cell, key, value));
     }
     for (const [key, { group, cell, gained }] of counts) {
       if (gained === 0) continue;
       this.invalidate(key);
       const count = this.host.count(group, cell);
-      if (magnitudeOf(count) !== magnitudeOf(count - gained)) this.invalidate(magnitudeKey(group, cell));
+      for (let limit = 1; limit < Math.max(count, count - gained); limit *= 2)
+        if (count > limit !== count - gained > limit) this.invalidate(exceedsKey(group, cell, limit));
     }
     this.#unsettled[wave]?.clear();
   }

@@ -9,14 +9,15 @@ import {
   aliasOf,
   clockKey,
   countKey,
+  exceedsKey,
   findKey,
   getKey,
   httpKey,
+  isSelectable,
   listKey,
-  magnitudeKey,
-  magnitudeOf,
   presenceKey,
   selectKey,
+  selectsKey,
   selectValuesKey,
   urlLabel,
 } from '../protocol/keys.js';
@@ -103,10 +104,18 @@ export abstract class TrackedReads {
     return this.render.count(group, cell);
   }
 
-  magnitude(group: string, cell: string): number {
+  exceeds(group: string, cell: string, limit: number): boolean {
     this.authorize(group);
-    this.reader.input(magnitudeKey(group, cell));
-    return magnitudeOf(this.render.count(group, cell));
+    if (limit < 1 || !Number.isInteger(Math.log2(limit)))
+      throw new TemplateFault(`shared.exceeds() takes a power of two, such as 1, 2 or 16, got ${limit}`);
+    this.reader.input(exceedsKey(group, cell, limit));
+    return this.render.count(group, cell) > limit;
+  }
+
+  selects(group: string, cell: string, key: string, text: string): boolean {
+    this.authorize(group);
+    this.reader.input(isSelectable(text) ? selectsKey(group, cell, key, text) : selectKey(group, cell, key));
+    return this.render.winner(group, cell, key)?.value === text;
   }
 
   fetch(request: HttpRequest): string | undefined {

@@ -28,11 +28,11 @@ export function contentDependencies(
 /** Keys of the instances whose publications or declarations answer the read. */
 function publishersOf(input: string, session: RenderSession): readonly string[] {
   const [kind, first = '', second = '', third = ''] = parseInputKey(input);
-  if (kind === 'values' || kind === 'count' || kind === 'magnitude')
+  if (kind === 'values' || kind === 'count' || kind === 'exceeds')
     return session.winners(first, second).map(({ owner }) => owner);
   if (kind === 'profile') return session.backendPlan.profiles.winners(first).map(({ owner }) => owner);
   const winner =
-    kind === 'select' || kind === 'ranking'
+    kind === 'select' || kind === 'selects' || kind === 'ranking'
       ? session.winner(first, second, third)
       : kind === 'backend'
         ? session.backendPlan.backends.winner(BACKENDS, first)

@@ -274,5 +274,5 @@ it('costs an Ingress that shares nothing one more instance', async () => {
     object: { alias: 'ingresses', namespace: 'shop', name: 'web' },
   });
   const active = instances.filter((one) => one.active).map(({ component }) => component);
-  expect(active.sort()).toEqual(['backends', 'host-claims', 'hosts', 'ingress', 'paths']);
+  expect(active.sort()).toEqual(['backend-claims', 'backends', 'host-claims', 'hosts', 'ingress', 'paths']);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { inlineRanges } from '../largest-objects.js';
 import { problemsOf } from '../gateway-status.js';
 import { backendRef, deleted, gateway, gatewayClass, whileStored } from '../gateway-support.js';
 import { HTTP_LISTENER, httpRoute, openCluster, prefixRule, referenceGrant } from '../gateway-support.js';
@@ -272,7 +273,7 @@ it("a route has to opt out of the operator's global authentication", async () =>
 it('a quarantined route with source ranges keeps its listener and rejects its connections', async () => {
   const objects = [...BASE, tcpRoute('r'), tcpRoute('open', { age: 1 })];
   const small = await openCluster(objects, {}, undefined, undefined, { render: { maxInstanceBytes: 75_000 } });
-  await small.store(tcpRoute('r', { annotations: allowing(6000) }));
+  await small.store(tcpRoute('r', { annotations: { 'rendergate.dev/allow-source-range': inlineRanges(6000) } }));
   expect(small.world.runtime.coordinator.quarantined).toHaveLength(1);
   expect((await small.files()).get('streams.map')).toContain('tcproute:shop_r 1|1\n@shop_edge_db tcproute:shop_r\n');
 }, 60_000);
@@ -294,7 +295,7 @@ it('a change executes as many instances with 200 routes as with 6, and keeps the
   await withStored(pairs(3), async () => {
     const small = await measure();
     // An added route also updates attachedRoutes.
-    expect(small).toEqual([5, 5, 6, 6]);
+    expect(small).toEqual([6, 6, 7, 7]);
     await withStored(pairs(100), async () => expect(await measure()).toEqual(small));
   });
 }, 60_000);

@@ -60,8 +60,8 @@ describe('a reader of publications', () => {
     expect(await text()).toBe('2\ny+x.\n');
   });
 
-  it('by magnitude runs only when the count crosses a power of two, in either direction', async () => {
-    const components = [CLAIM, reader("shared.magnitude('claims', 'hosts')")];
+  it('by exceeds runs only when the count crosses the limit, in either direction', async () => {
+    const components = [CLAIM, reader("shared.exceeds('claims', 'hosts', 4)")];
     thread = new RenderThread(renderConfig({ components, outputs: [MAIN] }));
     await render(SWITCH);
     const seen: string[] = [];
@@ -75,7 +75,21 @@ describe('a reader of publications', () => {
       const readers = executed - Number(seen.length < names.length);
       seen.push(`${(await text())?.split('\n')[0]}${'!'.repeat(readers)}`);
     }
-    expect(seen.join(' ')).toBe('1! 2! 4! 4 8! 8 8 4! 4 2! 1! 0!');
+    expect(seen.join(' ')).toBe('false false false false true! true true false! false false false false');
+  });
+
+  it('by selects runs only when its own text wins or loses', async () => {
+    const components = [CLAIM, reader("shared.selects('claims', 'hosts', 'h', 'y')")];
+    thread = new RenderThread(renderConfig({ components, outputs: [MAIN] }));
+    await render(SWITCH, site('a', { host: 'h', to: 'w' }));
+    const seen: unknown[] = [];
+    for (const to of ['x', 'y', 'z'])
+      seen.push([(await render(site('a', { host: 'h', to }))).executed, (await text())?.split('\n')[0]]);
+    expect(seen).toEqual([
+      [1, 'false'],
+      [2, 'true'],
+      [2, 'false'],
+    ]);
   });
 });
 
