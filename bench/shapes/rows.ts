@@ -15,7 +15,8 @@ import { configWith, manifestDirectory, serve, type Server, temporaryDirectory }
 import { CERTIFICATE, clusterOf, podsOf, type Shape, SHAPES } from './clusters.js';
 import { type Figure, figuresOf, rowName, type ShapeName } from './names.js';
 
-const [SMALL, LARGE] = [200, 2_000];
+const SMALL = 200;
+const LARGE = 2_000;
 /** A cost that is the product of the objects and their shared input would grow a hundredfold. */
 const MAX_GROWTH = LARGE / SMALL;
 const ROUNDS = 3;
@@ -23,9 +24,11 @@ const ROUNDS = 3;
 type Sample = Partial<Record<Figure, number>>;
 
 export async function shapeRows(name: ShapeName): Promise<readonly Row[]> {
-  const [small, large] = [await measure(name, SMALL), await measure(name, LARGE)];
+  const small = await measure(name, SMALL);
+  const large = await measure(name, LARGE);
   return figuresOf(name).map((figure) => {
-    const [few = Number.NaN, many = Number.NaN] = [small[figure], large[figure]];
+    const few = small[figure] ?? Number.NaN;
+    const many = large[figure] ?? Number.NaN;
     const unit = figure === 'haproxy-memory' ? 'MiB' : 'ms of CPU';
     const note = `${many.toFixed(0)} ${unit} with ${LARGE} objects, and ${few.toFixed(0)} with ${SMALL}`;
     return atMost(rowName(name, figure), many / few, MAX_GROWTH, 'x', note);
@@ -87,7 +90,8 @@ async function review(server: Server, operation: Operation, object: object): Pro
 function commandCosts(name: ShapeName, config: string, resources: string, objects: readonly object[]): Sample {
   const shape: Shape = SHAPES[name];
   const scratch = temporaryDirectory();
-  const [changed, change] = [scratch.folder('changed'), scratch.folder('change')];
+  const changed = scratch.folder('changed');
+  const change = scratch.folder('change');
   const added = shape.object(LARGE + 1, 1);
   cpSync(resources, changed, { recursive: true });
   for (const directory of [changed, change]) put(directory, 'added', added);

@@ -113,7 +113,8 @@ it('gives an object with any annotation the rules and servers that it has withou
     const targets = [...files.get('paths.map').matchAll(/ (shop_[^@\s]+)(?:@(\S+))?$/gm)];
     return new Map(targets.map(([, name, shared]) => [name, { shared, text: texts.get(shared ?? name).trim() }]));
   };
-  const [apart, together] = [await sectionsWith({ sharedBackends: false }), await sectionsWith({})];
+  const apart = await sectionsWith({ sharedBackends: false });
+  const together = await sectionsWith({});
 
   const textsOf = (sections) => new Map([...sections].map(([name, { text }]) => [name, text]));
   expect(textsOf(together)).toEqual(textsOf(apart));
