@@ -26,6 +26,10 @@ describe('concurrent creates of Ingresses', () => {
       })),
       // The first hosts of a namespace in a domain compete for its claim, and are rendered twice.
       stored(site('alpha/first', 0, ['first.test'])),
+      // So are the reviews that are open while a Service gets its 17th Ingress, because the backends are shared from then on.
+      ...Array.from({ length: 17 }, (_, at) =>
+        stored(ingress('alpha', `old-${at}`, { rules: [rule(`old-${at}.test`, ['Prefix', '/', 'web'])] })),
+      ),
     ];
     world = await openRooted({
       config: loadConfig(SHIPPED_CONFIG),
