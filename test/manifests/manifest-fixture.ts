@@ -43,14 +43,16 @@ export function freshLoad(path: string): Objects {
   return objects;
 }
 
+const POLL_MS = 5;
+
 /** Waits for a condition that the system under test brings about; says what was there instead when it never comes. */
 export async function eventually<T>(read: () => T, holds: (value: T) => boolean, forMs = 10_000): Promise<T> {
-  const end = performance.now() + forMs;
-  for (;;) {
+  // The system under test runs on this thread, so the time in which the thread stood still does not count.
+  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const value = read();
     if (holds(value)) return value;
-    if (performance.now() > end) throw new Error(`Waited in vain; last seen: ${show(value)}`);
-    await setTimeout(5);
+    if (waitedMs > forMs) throw new Error(`Waited in vain; last seen: ${show(value)}`);
+    await setTimeout(POLL_MS);
   }
 }
 
