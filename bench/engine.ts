@@ -35,9 +35,8 @@ export function templateWorld(): TemplateWorld {
   return { config, plan: planRender(config), host };
 }
 
-/** A renderer that has all objects of such a cluster in its stores and has rendered nothing yet. */
-export function fedRenderer({ plan, host }: TemplateWorld, ingresses: number): Renderer {
-  const renderer = new Renderer({
+export function emptyRenderer({ plan, host }: Pick<TemplateWorld, 'plan' | 'host'>): Renderer {
+  return new Renderer({
     plan,
     host,
     contents: new HttpStore(),
@@ -45,6 +44,11 @@ export function fedRenderer({ plan, host }: TemplateWorld, ingresses: number): R
     progress: new ProgressBuffer(),
     softHeapBytes: Number.MAX_SAFE_INTEGER,
   });
+}
+
+/** A renderer that has all objects of such a cluster in its stores and has rendered nothing yet. */
+export function fedRenderer(world: TemplateWorld, ingresses: number): Renderer {
+  const renderer = emptyRenderer(world);
   const refused = renderer.stores.apply(changesOf(cluster(ingresses)));
   if (refused.length > 0) throw new Error(`the generated data was refused: ${refused[0] ?? ''}`);
   return renderer;

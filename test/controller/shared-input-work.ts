@@ -1,14 +1,11 @@
 // Renders each list of objects on standard input, and prints a Work for each. It needs its own process, because it freezes the built-in objects.
 import { json } from 'node:stream/consumers';
+import { emptyRenderer } from '../../bench/engine.js';
 import { findKey } from '../../src/render/protocol/keys.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { parseConfig } from '../../src/config/parse-config.js';
 import { templateReader } from '../../src/config/source/read-files.js';
 import { planRender } from '../../src/render/session/plan.js';
-import { Renderer } from '../../src/render/worker/renderer.js';
-import { ProgressBuffer } from '../../src/render/protocol/progress.js';
-import { BodyCache } from '../../src/store/body-cache.js';
-import { HttpStore } from '../../src/store/http-store.js';
 import { createCompartment, lockdownThread } from '../../src/template/compartment.js';
 import { compileAll } from '../../src/template/compile-all.js';
 import { HELPERS } from '../../src/template/helpers.js';
@@ -47,14 +44,7 @@ const host = new TemplateHost(createCompartment(), config, compileAll(config), c
 const plan = planRender(config);
 
 function workOf(objects: readonly ObjectChange[]): Work {
-  const renderer = new Renderer({
-    plan,
-    host,
-    contents: new HttpStore(),
-    bodies: new BodyCache(),
-    progress: new ProgressBuffer(),
-    softHeapBytes: Number.MAX_SAFE_INTEGER,
-  });
+  const renderer = emptyRenderer({ plan, host });
   renderer.stores.apply(objects);
   parsed = 0;
   let reply = renderer.reconcile({ timeoutMs: undefined });
