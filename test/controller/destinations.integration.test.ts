@@ -156,6 +156,13 @@ describe('the setting destinations', () => {
   it('refuses a metadata service as an endpoint by default', () =>
     whileStored(open, handMade('168.63.129.16'), async () => expect(await served(open)).not.toContain('web')));
 
+  it('refuses that endpoint with service-upstream too, if the Service has no cluster IP', () =>
+    whileStored(
+      open,
+      [withSpec('shop', 'out', { clusterIP: 'None' }), slice('shop', 'out', '168.63.129.16')],
+      async () => expect(await served(open)).toEqual([]),
+    ));
+
   it.each([
     ['a public name', 'out.example.com', 'dst_reserved !dst_exempt || dst_denied'],
     ['a Service of its namespace', 'app.shop.svc.cluster.local', 'dst_reserved !dst_exempt'],

@@ -66,6 +66,32 @@ describe('the servers', () => {
     expect(warned[0].message).toContain('so each uses 78 of its endpoints');
   });
 
+  it('keep that budget if each object also has a Service of its own', async () => {
+    const objects = domains(200, ownHeader).flatMap((one, at) => {
+      one.spec.rules.push(rule(`own${at}.test`, ['Prefix', '/', `own${at}`]));
+      return [one, ...pods(`own${at}`, 10, 2)];
+    });
+    const cluster = await openCluster([ingressClass, ...pods('web', 300), ...objects]);
+    expect(serversIn(await configOf(cluster))).toHaveLength(200 * 78 + 200 * 10);
+  });
+
+  it('of one canary for many Ingresses have that budget', async () => {
+    const mains = many(200, (at) => [domain(`d${at}`, {}, `own${at}`), ...pods(`own${at}`, 1, 2)]).flat();
+    const rules = many(200, (at) => rule(`d${at}.test`, ['Prefix', '/', 'web']));
+    const canary = ingress('shop', 'canary', { rules }, { canary: 'true', 'canary-weight': '10' });
+    const cluster = await openCluster([ingressClass, ...pods('web', 300), ...mains, canary]);
+    expect(serversIn(await configOf(cluster)).filter((one) => one.startsWith('10.1.'))).toHaveLength(200 * 78);
+  });
+
+  it('of a limited backend change by at most one when a Pod is added', async () => {
+    const cluster = await openCluster([ingressClass, ...pods('web', 300), ...domains(200, ownHeader)]);
+    const lists = async () => (await configOf(cluster)).split(/^backend /m).map((one) => new Set(serversIn(one)));
+    const before = await lists();
+    await cluster.store(...pods('web', 301));
+    const added = (await lists()).map((servers, at) => servers.difference(before[at]).size);
+    expect(Math.max(...added)).toBe(1);
+  });
+
   it('are complete for a few exceptions among many objects that share', async () => {
     const objects = domains(200, (at) => (at < 10 ? ownHeader(at) : {}));
     const cluster = await openCluster([ingressClass, ...pods('web', 300), ...objects]);
@@ -75,6 +101,10 @@ describe('the servers', () => {
   it.each([
     ['passthrough hosts', (name) => domain(name, { 'ssl-passthrough': 'true' })],
     ['default backends', (name) => domain(name, { 'default-backend': 'web' }, `absent-${name}`)],
+    [
+      'service-upstream without a cluster IP',
+      (name) => domain(name, { 'service-upstream': 'true', ...ownHeader(name) }),
+    ],
     [
       'TLSRoutes',
       (name) => ({

@@ -1,4 +1,4 @@
-import { type Compatibility, isIp, type SafeText, sha256, text } from 'rendergate';
+import { type Compatibility, isIp, parseOnce, type SafeText, sha256, text } from 'rendergate';
 import { isPort, listOf } from '../common/fields.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
@@ -9,7 +9,7 @@ import type { Server, Target, Upstream } from './model.js';
 import { privateServiceBehind } from './private-services.js';
 import { type PortChoice, portChoice, portInSlice } from './slice-ports.js';
 import { slicesOf } from './slices.js';
-import { stableSubset } from './subset.js';
+import { type Ring, ringOf, stableSubset } from './subset.js';
 import { unusableEndpoints } from './unusable-endpoints.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
@@ -53,16 +53,13 @@ export function lookUpServers(
   const servicePort = findTcpPort(service, target.servicePort ?? port);
   if (service.spec?.type !== 'ExternalName') {
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`, SAME_IN_NGINX);
-    const clusterIp = service.spec?.clusterIP;
+    const clusterAddress = viaClusterIp ? clusterIpAndPort(service, servicePort) : undefined;
     const { max: maxServers = Infinity, seed } = instance.serverLimit?.(target) ?? {};
-    if (maxServers === 0 && !viaClusterIp) return { servers: [] };
     // By default, a backend with the cluster IP does not depend on the endpoints.
-    const isJudged = !viaClusterIp || Object.keys(extraContext.destinations ?? {}).length > 0;
+    const isJudged = clusterAddress ? Object.keys(extraContext.destinations ?? {}).length > 0 : maxServers > 0;
     const { problem } = isJudged ? judgeDestination(instance, service) : {};
     if (problem) return unusable('DestinationRefused', problem);
-    if (viaClusterIp && isServerIp(clusterIp) && isPort(servicePort.port)) {
-      return { servers: [{ ...serverAt(addressOf(clusterIp, servicePort.port)), isFixed: true }] };
-    }
+    if (clusterAddress) return { servers: [{ ...serverAt(clusterAddress), isFixed: true }] };
     if (viaClusterIp)
       warn(
         instance,
@@ -70,19 +67,24 @@ export function lookUpServers(
         `Service ${name} has no cluster IP, so requests go to its endpoints`,
         SAME_IN_NGINX,
       );
+    if (maxServers === 0) return { servers: [] };
     const slices = slicesOf(instance, service);
     const choice = portChoice(service, servicePort);
-    const found = endpointsOf(slices, choice);
+    // A limit means that many backends ask for the same endpoints.
+    const { ring, ...found } =
+      maxServers === Infinity
+        ? { ...endpointsOf(slices, choice), ring: [] }
+        : parseOnce(endpointRing, choice.name, choice.targetPort, choice.isOnly, ...slices);
     const unused = unusableEndpoints(service, slices, choice, found.servers.length > 0);
     if (unused) {
       const message = `Service ${namespace}/${name} ${unused.cause}; ${unused.fix}`;
       warn(instance, 'EndpointsUnusable', message, unused.isSameInNginx ? SAME_IN_NGINX : undefined);
     }
-    if (viaClusterIp || found.servers.length <= maxServers) return found;
+    if (found.servers.length <= maxServers) return found;
     const cause = `many backends of this namespace with different rules lead to Service ${name}`;
     const fix = 'give more of their objects the same annotations';
     warn(instance, 'TooManyEndpoints', `${cause}, so each uses ${maxServers} of its endpoints; ${fix}`);
-    return { ...found, servers: stableSubset(found.servers, maxServers, seed) };
+    return { ...found, servers: stableSubset(found.servers, maxServers, seed, ring) };
   }
 
   const { externalName } = service.spec;
@@ -122,10 +124,12 @@ export function clusterAddressOf(
   { service: name, port, servicePort, namespace }: Target,
 ): string | undefined {
   const service = resources.services.find(namespace, name);
-  const ip = service?.spec?.clusterIP;
-  const number = service && findTcpPort(service, servicePort ?? port)?.port;
-  if (service?.spec?.internalTrafficPolicy === 'Local') return undefined;
-  return isServerIp(ip) && isPort(number) ? addressOf(ip, number) : undefined;
+  if (!service || service.spec?.internalTrafficPolicy === 'Local') return undefined;
+  return clusterIpAndPort(service, findTcpPort(service, servicePort ?? port));
+}
+
+function clusterIpAndPort({ spec }: Service, port: Optional<ServicePort>): string | undefined {
+  return isServerIp(spec?.clusterIP) && isPort(port?.port) ? addressOf(spec.clusterIP, port.port) : undefined;
 }
 
 /** Without a cluster address it repeats an endpoint, so that requests are still tried while all servers are ejected. */
@@ -156,6 +160,16 @@ export function endpointsOf(
   });
   const servers = [...(ready.size > 0 ? ready : terminating)].sort().map(serverAt);
   return ready.size > 0 ? { servers, draining: [...terminating].sort().slice(0, MAX_DRAINING) } : { servers };
+}
+
+function endpointRing(
+  name: string,
+  targetPort: PortChoice['targetPort'],
+  isOnly: boolean | undefined,
+  ...slices: EndpointSlice[]
+): Pick<Upstream, 'servers' | 'draining'> & { ring: Ring } {
+  const found = endpointsOf(slices, { name, targetPort, isOnly: isOnly === true });
+  return { ...found, ring: ringOf(found.servers) };
 }
 
 /** Visits the endpoints of a Service port that can be servers. */

@@ -59,6 +59,16 @@ export function publishUses(instance: Instance, services: UsedService[]): void {
   for (const cell of cellsOf(instance, services)) instance.shared.publish(cell, objectId(instance), true);
 }
 
+/** The main Ingress of each route of a canary writes a backend for it, so each route counts as a user. */
+export function publishCanaryUses(instance: Instance, routes: UsedService[]): void {
+  const counts = new Map<string, number>();
+  for (const cell of routes.flatMap((service) => cellsOf(instance, [service]))) {
+    const count = counts.get(cell) ?? 0;
+    if (count <= MAX_USERS) instance.shared.publish(cell, `${objectId(instance)} ${count}`, true);
+    counts.set(cell, count + 1);
+  }
+}
+
 export function usesCrowdedService(instance: Instance, services: UsedService[]): boolean {
   const { group } = planningOf(instance);
   return cellsOf(instance, services).some((cell) => instance.shared.exceeds(group, cell, MAX_USERS));
@@ -93,17 +103,20 @@ export function publishClaims(instance: Instance, rank: Rank, claims: Claim[]): 
   const { shared, renderSubject } = instance;
   const byService = new Map<string, string[]>();
   for (const { name, services, section } of claims) {
-    for (const key of services.map((service) => serviceKey(instance, service))) {
+    const crowded = services.filter(({ namespace, service }) =>
+      usesCrowdedService(instance, [{ namespace, name: service }]),
+    );
+    for (const key of crowded.map((service) => serviceKey(instance, service))) {
       byService.getOrInsert(key, []).push(name);
       shared.publish(`copies of ${key}`, section ?? name, true);
     }
-    if (section === undefined) continue;
+    if (section === undefined || crowded.length === 0) continue;
+    shared.publish('in-use', 'any', true);
     shared.publish('section', name, section);
     shared.publish(`sharers of ${section}`, name, true);
     shared.publish('writer', section, name, { rank, title: null });
   }
   for (const key of byService.keys()) shared.publish(`crowded in ${renderSubject.namespace}`, key, true);
-  if (claims.some(({ section }) => section)) shared.publish('in-use', 'any', true);
   shared.publish('backends', objectId(instance), Object.fromEntries(byService));
 }
 

@@ -6,6 +6,8 @@ import { type Instance, objectKey } from '../common/instance.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { SESSION_MARKER } from '../features/affinity/model.js';
 import { servicesOfIngress } from '../ingress/backends/uses.js';
+import { canaryServices } from '../ingress/canary/backends.js';
+import { hasCanary } from '../ingress/canary/canary.js';
 import { ingressPlanOf } from '../ingress/claims.js';
 import { passthroughHostsOf } from '../ingress/hosts/passthrough.js';
 import { conflictingDefault, routeMetrics } from '../logs/metrics.js';
@@ -40,7 +42,12 @@ export function claimBackends(instance: Instance, print: Print): void {
 
 function claimForIngress(instance: Instance, print: Print): void {
   const plan = ingressPlanOf(instance);
-  if (!plan || !usesCrowdedService(instance, servicesOfIngress(plan))) return;
+  if (!plan) return;
+  const canaries = hasCanary(instance, plan)
+    ? plan.backends.flatMap((_, at) => canaryServices(instance, plan, at))
+    : [];
+  const services = [...servicesOfIngress(plan), ...canaries.map(({ service }) => ({ name: service }))];
+  if (!usesCrowdedService(instance, services)) return;
   const { namespace } = instance.renderSubject;
   const passthrough = passthroughHostsOf(instance).map(({ backend: { name, service } }) => ({
     name,

@@ -4,6 +4,7 @@ import { fail } from 'rendergate';
 import { annotationField, type Settings } from '../../annotations/table.js';
 import { serversOf } from '../../backend/servers.js';
 import { serviceTitle } from '../../backend/service-refs.js';
+import { publishCanaryUses } from '../../backend/sharing.js';
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../../common/claims.js';
 import { objectKey, SAME_IN_NGINX, silenced, warn } from '../../common/instance.js';
@@ -66,6 +67,8 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     claimRoute(instance, key, { access, backend, rank, ...selection });
   }
   publishServices(instance, () => backends.map(({ service }) => ({ name: service })));
+  const routed = claims.flatMap(({ index }) => backends[index] ?? []).map(({ service }) => ({ name: service }));
+  publishCanaryUses(instance, routed);
   const threshold = Math.ceil((Math.min(weight, total) * WEIGHT_SCALE) / total);
   shared.publish('canary-plan', objectKey(instance), {
     backends,
