@@ -85,9 +85,10 @@ function runHistory(context: RenderContext, workload: Workload, random: Random):
     if (store(renderer, [change])) objects.set(refKey(change), change);
     else store(renderer, [objects.get(refKey(change)) ?? { ...change, text: undefined }]);
     // A bad Secret that was left out stays out until it changes, even if nothing uses it any more.
+    // A host that a change gave up can have a new owner by the time that the change is taken back. A cold render goes by age.
     for (const entry of renderer.quarantine
       .entries()
-      .filter(({ alias, servedOld }) => alias === 'secrets' && !servedOld)) {
+      .filter(({ alias, servedOld, reason }) => (alias === 'secrets' && !servedOld) || TAKES_HOST.test(reason))) {
       const { alias, namespace, name } = entry;
       objects.delete(refKey(entry));
       store(renderer, [{ alias, namespace, name, text: undefined }]);
