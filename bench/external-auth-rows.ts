@@ -8,12 +8,14 @@ import { service } from '../test/support/objects.js';
 import { send } from '../test/controller/site.js';
 import { startHaproxy } from '../test/support/haproxy.js';
 import { until } from '../test/support/until.js';
-import { sampleInTurn } from './comparison.js';
-import { renderedProxy, wrkRate } from './one-proxy.js';
+import { compared, sampleInTurn } from './comparison.js';
+import { cpuMsOf } from './creation/process-usage.js';
+import { renderedProxy } from './one-proxy.js';
 import { median, medianRatio } from './statistics.js';
 import { reported, type Row, skipped } from './table.js';
 import { temporaryDirectory } from './tls/server.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
+import { runWrk } from './wrk.js';
 
 const ROUNDS = 5;
 const AUTH_PORT = 4180;
@@ -96,7 +98,8 @@ export async function externalAuthRows(names: readonly string[]): Promise<readon
   const stops: (() => Promise<unknown>)[] = [];
   try {
     stops.push((await startHaproxy(path, { socket: join(path, 'pods.sock') })).stop);
-    stops.push((await startHaproxy(rendered(), { socket: join(path, 'proxy.sock') })).stop);
+    const proxy = await startHaproxy(rendered(), { socket: join(path, 'proxy.sock') });
+    stops.push(proxy.stop);
     const nginx = spawn('nginx', ['-p', path, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: 'inherit' });
     const exited = once(nginx, 'exit');
     stops.push(() => {
@@ -107,12 +110,15 @@ export async function externalAuthRows(names: readonly string[]): Promise<readon
       Boolean(await send({ host: 'default.test' }, NGINX_PORT).catch(() => false));
     await until(isUp, 10_000, 'an answer of nginx');
     const targets = {
-      ours: { port: HTTP_PORT, host: 'app.test' },
-      nginx: { port: NGINX_PORT, host: 'default.test' },
-      keepalive: { port: NGINX_PORT, host: 'keepalive.test' },
-      open: { port: HTTP_PORT, host: 'open.test' },
+      ours: targetAt(HTTP_PORT, 'app.test', proxy.pid),
+      nginx: targetAt(NGINX_PORT, 'default.test', Number(nginx.pid)),
+      keepalive: targetAt(NGINX_PORT, 'keepalive.test', Number(nginx.pid)),
+      open: targetAt(HTTP_PORT, 'open.test', proxy.pid),
     };
-    return rowsOf(await sampleInTurn(targets, ({ port, host }) => requestRate(port, host), ROUNDS));
+    const rates = await sampleInTurn(targets, requestRate, ROUNDS);
+    const cpu = { ours: targets.ours.cpu, theirs: targets.keepalive.cpu, unit: 'µs' };
+    const note = 'CPU time for a request; nginx reuses connections';
+    return [...rowsOf(rates), compared('external-auth-cpu', cpu, { atMost: 1.2 }, note)];
   } finally {
     for (const stop of stops) await stop();
   }
@@ -144,6 +150,22 @@ function rendered(): string {
   return renderedProxy([nginxClass, ...service('shop', 'web', POD_PORT), ...ingresses], settings);
 }
 
-function requestRate(port: number, host: string): Promise<number> {
-  return wrkRate(port, [`Host: ${host}`, `Cookie: ${COOKIE}`]);
+interface Target {
+  readonly port: number;
+  readonly host: string;
+  readonly pid: number;
+  /** The proxy's microseconds of CPU time for a request, in each round. */
+  readonly cpu: number[];
+}
+
+function targetAt(port: number, host: string, pid: number): Target {
+  return { port, host, pid, cpu: [] };
+}
+
+async function requestRate({ port, host, pid, cpu }: Target): Promise<number> {
+  const before = cpuMsOf([pid]);
+  const headers = ['-H', `Host: ${host}`, '-H', `Cookie: ${COOKIE}`];
+  const { requests, perSecond } = await runWrk(`http://127.0.0.1:${port}/a`, headers);
+  cpu.push((1000 * (cpuMsOf([pid]) - before)) / requests);
+  return perSecond;
 }

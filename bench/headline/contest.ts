@@ -68,9 +68,7 @@ export async function runContest(
       inTurns(neededFor('request'), range(0, ROUNDS), ({ site }) => site.call('sendRequests')),
     );
     const starting = neededFor('proxy-start', 'server-start');
-    await step('starts', () =>
-      inTurns(starting, range(0, ROUNDS), (one, round) => measureStarts(one, round, size - 1)),
-    );
+    await step('starts', () => inTurns(starting, range(0, ROUNDS), (one) => measureStarts(one, size - 1)));
     return { samples: new Map(contestants.map(({ side, samples }) => [side, samples])), reloads };
   } finally {
     await Promise.all(contestants.map(({ site }) => site.cluster.stop()));
@@ -144,11 +142,9 @@ async function cpuWithAudits(contestant: Contestant, numbers: readonly number[])
   return usedMs - (median(valuesOf(samples, 'idle-cpu')) * (performance.now() - startedAt)) / 1000;
 }
 
-async function measureStarts({ product, site }: Contestant, round: number, last: number): Promise<Sample> {
+async function measureStarts({ product, site }: Contestant, last: number): Promise<Sample> {
   const { proxyDeployment, serverDeployment } = product;
   const proxyMs = await site.call('timeStart', proxyDeployment, last);
-  // That row has no bound, so it needs no pairs.
-  if (round > 0) return { 'proxy-start': proxyMs };
   const serverMs = serverDeployment === undefined ? proxyMs : await site.call('timeStart', serverDeployment, last);
   return { 'proxy-start': proxyMs, 'server-start': serverMs };
 }

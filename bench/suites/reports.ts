@@ -2,7 +2,12 @@ import { buildLastRelease, type Suites } from './suite.js';
 
 const EJECTION_ROWS = ['ejection-throughput', 'ejection-idle-cpu', 'ejection-idle-cpu-probed'];
 
-const EXTERNAL_AUTH_ROWS = ['external-auth-to-nginx', 'external-auth-to-nginx-keepalive', 'external-auth-to-open'];
+const EXTERNAL_AUTH_ROWS = [
+  'external-auth-to-nginx',
+  'external-auth-to-nginx-keepalive',
+  'external-auth-to-open',
+  'external-auth-cpu',
+];
 
 const JWT_ROWS = ['jwt-to-auth-url', 'jwt-unseen-to-auth-url', 'jwt-to-open'];
 
