@@ -63,7 +63,8 @@ const KEYWORDS = {
     playground: `.alert .elif .else .endif .if accepted_payload_size acl balance bind capture cpu-map daemon declare
       default-server default_backend error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
       force-persist group guid h1-case-adjust hold http-after-response http-check http-error http-request http-response
-      httpclient.ssl.verify id ignore-persist log log-format log-format-sd master-worker max-age max-object-size
+      httpclient.ssl.ca-file httpclient.ssl.verify id ignore-persist log log-format log-format-sd master-worker max-age
+      max-object-size
       maxsslconn maxsslrate monitor nameserver option parse-resolv-conf peer process-vary quic-initial rate-limit redirect
       resolve_retries server server-template source ssl-server-verify stats stick stick-table table tcp-check
       tcp-request tcp-response total-max-size unique-id-format unique-id-header use-server use_backend user`,

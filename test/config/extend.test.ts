@@ -70,7 +70,7 @@ describe('spec.extends', () => {
       template: { name: 'hosts', text: 'x', file: 'rendergate.yaml', firstLine: 5 },
     });
     expect(config.outputs.map(({ name }) => name).join(' ')).toBe(
-      'haproxy.cfg hosts.map paths.map regex.map canary.map canary-patterns.map passthrough.map listeners.map httproutes.map streams.map reserved-hosts.map reserved-wildcards.map host-delegates.yaml crt-list.txt crt-lists/ error-pages.lua external-auth.lua external-name.lua jwt.lua http3-linger.lua mirror.lua basic-auth.lua body-limit.lua client-hello.lua shared-limits.lua shared-limits.pem shared-limits-ca.pem deadline.lua gateway-services.yaml secrets/ networks/ route-networks/ backend-cas/ route-secrets/ a.txt',
+      'haproxy.cfg hosts.map paths.map regex.map canary.map canary-patterns.map passthrough.map listeners.map httproutes.map streams.map reserved-hosts.map reserved-wildcards.map host-delegates.yaml crt-list.txt crt-lists/ error-pages.lua external-auth.lua external-name.lua jwt.lua http3-linger.lua mirror.lua basic-auth.lua body-limit.lua client-hello.lua shared-limits.lua shared-limits.pem shared-limits-ca.pem no-cas.pem deadline.lua gateway-services.yaml secrets/ networks/ route-networks/ backend-cas/ route-secrets/ a.txt',
     );
   });
 

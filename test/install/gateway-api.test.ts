@@ -92,6 +92,7 @@ describe('Gateway API in an extension of the shipped configuration', () => {
         'reserved-wildcards.map',
         'host-delegates.yaml',
         'crt-list.txt',
+        'no-cas.pem',
       ]);
       expect(world.runtime.coordinator.quarantined).toEqual([]);
     } finally {

@@ -1645,6 +1645,9 @@ spec:
       kind: text
       sensitive: true
       onlyIfReferenced: true
+    no-cas.pem:
+      kind: text
+      onlyIfReferenced: true
     deadline.lua:
       kind: text
       onlyIfReferenced: true

@@ -35,6 +35,7 @@ shared-limits.pem:
   { kind: text, sensitive: true, onlyIfReferenced: true, template: "<%~ text([base64Decode(controller.proxyCredentials.list()[0]?.data?.['proxy.pem'] ?? '')]) %>" }
 shared-limits-ca.pem:
   { kind: text, sensitive: true, onlyIfReferenced: true, template: "<%~ text([base64Decode(controller.proxyCredentials.list()[0]?.data?.['proxy-ca.pem'] ?? '')]) %>" }
+no-cas.pem: { kind: text, onlyIfReferenced: true, templateFile: proxy/no-cas.pem }
 deadline.lua: { kind: text, onlyIfReferenced: true, templateFile: features/timeouts/deadline.lua }
 gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/service/services.yaml.eta }
 certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }

@@ -17,7 +17,8 @@ interface Totals {
   httpClientUsers: number;
 }
 
-const HTTP_CLIENT = /httpclient|ocsp-update/;
+/** The shipped line that takes the CAs from the client is no use of it. */
+const HTTP_CLIENT = /httpclient(?!\.ssl\.ca-file no-cas\.pem\n)|ocsp-update/;
 
 /**
  * The rules that span units, for one output. It is persistent: advancing it costs only the changed units and leaves the

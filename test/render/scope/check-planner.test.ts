@@ -136,6 +136,9 @@ describe('a check of the change', () => {
   it('skips the system CAs only if nothing uses the HTTP client', () => {
     const main = (accepted: Parts): string | undefined => planned(accepted, {}).files.get('haproxy.cfg');
     expect(main({})).toContain('httpclient.ssl.verify none');
+    const withCas = (file: string): Parts => ({ 'cfg:c': `global\n  httpclient.ssl.ca-file ${file}` });
+    expect(main(withCas('no-cas.pem'))).toContain('httpclient.ssl.verify none');
+    expect(main(withCas('own.pem'))).not.toContain('httpclient.ssl.verify none');
     expect(main({ 'list:c': 'certs/c.pem [ocsp-update on]' })).toBe(HEAD);
   });
 
