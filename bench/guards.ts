@@ -8,6 +8,10 @@ export const GUARDS: Readonly<Record<string, number>> = {
   'instructions-ingress': 2.05,
   'instructions-compatible': 2.43,
   'create-10000-to-300': 2,
+  'external-auth-cpu': 5.5,
+  'traefik-edit-300': 3,
+  'traefik-server-start-3000': 4.5,
+  'release-anonymous-memory-3000': 1.05,
 };
 
 /** The guard becomes the row's bound, and its own bound becomes the target. */
