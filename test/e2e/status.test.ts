@@ -162,6 +162,22 @@ describe('statuses and Events on a real kube-apiserver', () => {
     await eventually(async () => expect(await writes('status', 'forced')).toBe(1));
   });
 
+  it('put an address back at once if the other controller removes it, but take none from it again', async () => {
+    const write = (ingress: object[] | null): string =>
+      plane.mustKubectl([
+        ...['patch', 'ingress', 'stored', '-n', 'shop', '--subresource=status', '--type=merge'],
+        ...['-p', JSON.stringify({ status: { loadBalancer: { ingress } } })],
+      ]);
+    write([{ ip: '198.51.100.2' }]);
+    apply(ingress('marker'));
+    await poll(() => address('marker') === ADDRESS);
+    expect(address('stored')).toBe('198.51.100.2');
+    write(null);
+    await until(() => address('stored') === ADDRESS, 20_000);
+    expect(await writes('status', 'forced')).toBe(1);
+    plane.mustKubectl(['delete', 'ingress', 'marker', '-n', 'shop']);
+  });
+
   it('take the address away from an Ingress that is no longer ours', async () => {
     apply(ingress('later', { spec: { ingressClassName: 'another' } }));
     await poll(() => address('later') === '');
@@ -325,6 +341,40 @@ describe('statuses and Events on a real kube-apiserver', () => {
     it('release a Gateway that moves to another class', async () => {
       apply(gateway('shop', 'edge', [HTTP_LISTENER], { gatewayClassName: 'other' }));
       await counted();
+      expect(await writes('status', 'failed')).toBe(0);
+    });
+
+    it('remove the entries of keyed lists that a previous controller owns, in part or as a whole', async () => {
+      const THIRD = { ...HTTP_LISTENER, name: 'third', port: 82, protocol: 'UDP' };
+      const inherited = (listeners: object[], more = {}) => apply(gateway('shop', 'inherited', listeners, more));
+      const statusOf = async () => (await read('gateways/inherited')).status?.listeners ?? [];
+      const has = (...names: string[]) =>
+        until(async () => (await statusOf()).map(({ name }) => name).join() === names.join(), 20_000);
+      const condition = (type: string) => ({ ...foreignParent('any').conditions[0], type });
+      const conditions = ['Accepted', 'Conflicted', 'example.com/Audited'].map(condition);
+      const listeners = ['http', 'second', 'third', 'gone'].map((name) => ({
+        name,
+        attachedRoutes: 3,
+        supportedKinds: [],
+        conditions,
+      }));
+      inherited([HTTP_LISTENER, SECOND, THIRD], { gatewayClassName: 'other' });
+      await client.json({
+        method: 'PATCH',
+        path: `${ROOT}/gateways/inherited/status`,
+        query: { fieldManager: 'previous' },
+        contentType: 'application/merge-patch+json',
+        body: { status: { listeners } },
+      });
+
+      inherited([HTTP_LISTENER, SECOND, THIRD]);
+      await has('http', 'second', 'third');
+      inherited([SECOND]);
+      await has('second');
+      expect((await statusOf())[0]).toMatchObject({
+        attachedRoutes: 0,
+        conditions: expect.arrayContaining([conditions[2]]),
+      });
       expect(await writes('status', 'failed')).toBe(0);
     });
 

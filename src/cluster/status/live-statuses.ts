@@ -16,6 +16,8 @@ export interface LiveStatus {
   readonly owned: string | undefined;
   /** Some client has written to the status subresource. Until then, the status holds only the schema's defaults. */
   readonly wasWritten: boolean;
+  /** Another field manager owns fields of the status. */
+  readonly hasOtherOwner: boolean;
   readonly version: string;
   readonly generation: number | undefined;
 }
@@ -86,9 +88,21 @@ export class LiveStatuses {
     const known = this.#statuses.get(refKey(ref));
     if (known !== undefined && isOlder(version, known.version)) return;
     const owned = this.#ownedOf(managedFields);
-    const wasWritten = managedFields.some(({ subresource }) => subresource === 'status');
+    const writers = managedFields.filter(({ subresource }) => subresource === 'status');
+    const wasWritten = writers.length > 0;
+    const hasOtherOwner = writers.some(({ manager }) => manager !== this.manager);
     const text = JSON.stringify(status);
-    this.#statuses.set(refKey(ref), { ref, apiVersion, uid, text, owned, wasWritten, version, generation });
+    this.#statuses.set(refKey(ref), {
+      ref,
+      apiVersion,
+      uid,
+      text,
+      owned,
+      wasWritten,
+      hasOtherOwner,
+      version,
+      generation,
+    });
   }
 
   #ownedOf(entries: readonly ManagedFields[]): string | undefined {

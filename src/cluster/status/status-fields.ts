@@ -79,7 +79,7 @@ export function ownedNames(owned: unknown): readonly string[] {
   return Object.keys(owned).flatMap((key) => (key.startsWith('f:') ? key.slice(2) : []));
 }
 
-function areConditions(value: unknown): value is readonly Fields[] {
+export function areConditions(value: unknown): value is readonly Fields[] {
   return (
     Array.isArray(value) &&
     value.length > 0 &&

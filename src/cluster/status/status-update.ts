@@ -5,6 +5,7 @@ import { isRecord } from '../../util/is-record.js';
 import { withKeptFields } from './kept-fields.js';
 import type { LiveStatus } from './live-statuses.js';
 import { SharedLists } from './shared-lists.js';
+import { withoutStaleEntries } from './stale-entries.js';
 import { type Fields, containsFields, ownsExactly, withTransitionTimes } from './status-fields.js';
 
 /** Digests of what we wanted and of what the API server stored for it, which may differ by defaults. */
@@ -37,6 +38,7 @@ export class StatusUpdate {
 
   /** `last` is this term's last write to the object. Without one, managedFields tell whether old fields remain. */
   isNeeded(last: Written | undefined): boolean {
+    if (this.pruned !== undefined) return true;
     const isRepeated = last !== undefined && last.wanted === this.#wantedDigest;
     if (isRepeated && last.stored === digest(this.live.text)) return false;
     const exclusive = this.#shared.omit(this.#wantedWithTimes);
@@ -44,6 +46,12 @@ export class StatusUpdate {
       return true;
     if (last !== undefined && Object.keys(exclusive).length > 0) return !isRepeated;
     return !ownsExactly(this.#shared.omit(this.#owned, 'f:'), exclusive);
+  }
+
+  /** A merge patch that has to come before the apply. After a release, the entries belong to the next controller. */
+  get pruned(): Fields | undefined {
+    if (!this.live.hasOtherOwner || this.#wanted === undefined) return undefined;
+    return withoutStaleEntries(this.#shared.omit(this.#current), this.#wanted, this.#owned);
   }
 
   /** The status to apply. Undefined releases every field. */

@@ -7,7 +7,7 @@ import type { ApiClient } from '../client/api-client.js';
 import { ApiError, hasStatus, isApplyConflict, isStaleWrite } from '../client/api-error.js';
 import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
-import { LiveStatuses } from './live-statuses.js';
+import { type LiveStatus, LiveStatuses } from './live-statuses.js';
 import { objectPath } from '../client/object-path.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { StatusCache } from './status-cache.js';
@@ -38,6 +38,15 @@ interface LastWrite extends Written {
   readonly restores: number;
 }
 
+interface Wait {
+  /** `performance.now()`. */
+  readonly until: number;
+  readonly tries: number;
+  readonly backoff: Backoff;
+  /** Set in the pause after a conflict. Another revision than this one gets a write that takes no field from anyone. */
+  readonly contestedVersion?: string | undefined;
+}
+
 const CONCURRENT_WRITES = 4;
 /** After this many attempts, a status waits for `LONG_RETRY_MS`. */
 const MAX_TRIES = 5;
@@ -62,8 +71,8 @@ export class StatusWriter {
   readonly #live: LiveStatuses;
   readonly #targets: ReadonlyMap<string, StatusWriterOptions['targets'][number]>;
   readonly #dirty = new Set<string>();
-  /** The objects whose next write is delayed. `until` is a `performance.now()` time. */
-  readonly #waits = new Map<string, { readonly until: number; readonly tries: number; readonly backoff: Backoff }>();
+  /** The objects whose next write is delayed. */
+  readonly #waits = new Map<string, Wait>();
   readonly #written = new Map<string, LastWrite>();
   readonly #notifier = new Notifier();
   readonly #logged = new LogDeduplicator();
@@ -141,7 +150,9 @@ export class StatusWriter {
     const due: [string, StatusUpdate][] = [];
     if (now < this.#pausedUntil) return due;
     for (const key of this.#dirty) {
-      if ((this.#waits.get(key)?.until ?? 0) > now) continue;
+      const { until = 0, contestedVersion } = this.#waits.get(key) ?? {};
+      const isNews = contestedVersion !== undefined && contestedVersion !== this.#live.get(key)?.version;
+      if (until > now && !isNews) continue;
       this.#dirty.delete(key);
       // Most statuses are up to date. Only those that need a write count towards the batch.
       const update = this.#neededUpdate(key);
@@ -173,15 +184,26 @@ export class StatusWriter {
   }
 
   async #write(key: string, update: StatusUpdate, term: AbortSignal): Promise<void> {
+    const { until = 0, contestedVersion } = this.#waits.get(key) ?? {};
+    const isPaused = contestedVersion !== undefined && until > performance.now();
+    let { version } = update.live;
     try {
-      const { answer, isContested } = await this.#apply(update, term);
+      version = await this.#prune(update, term);
+      const { answer, isContested } = await this.#apply(update, version, isPaused, term);
       const restores = this.#record(key, update.written(answer));
       this.#logged.clear('failure');
-      if (isContested) this.#wait(key, CONFLICT_PAUSE_MS, 0);
+      if (isContested) this.#pause(key, performance.now() + CONFLICT_PAUSE_MS, version);
+      else if (isPaused) this.#pause(key, until, restores < IMMEDIATE_RESTORES ? version : undefined);
       else if (restores >= IMMEDIATE_RESTORES) this.#backOff(key);
       else this.#waits.delete(key);
       this.options.onResult?.(isContested ? 'forced' : 'written');
     } catch (error) {
+      if (isPaused && isApplyConflict(error)) {
+        // The other controller may add the pruned entries again at once.
+        this.#pause(key, until, version === update.live.version ? version : undefined);
+        this.#dirty.add(key);
+        return;
+      }
       // After a stale write the watch brings the newer object, or its deletion.
       if (!term.aborted && !isStaleWrite(error)) this.#failed(key, update.live.ref, error);
     }
@@ -196,34 +218,69 @@ export class StatusWriter {
     return restores;
   }
 
+  #pause(key: string, until: number, contestedVersion: string | undefined): void {
+    this.#waits.set(key, { until, tries: 0, backoff: new Backoff(), contestedVersion });
+  }
+
   #backOff(key: string): void {
     const backoff = this.#waits.get(key)?.backoff ?? new Backoff();
     this.#wait(key, backoff.next(), 0, backoff);
   }
 
   /** `isContested`: another client had set fields that should be ours alone. */
-  async #apply(update: StatusUpdate, term: AbortSignal): Promise<{ answer: unknown; isContested: boolean }> {
+  async #apply(
+    update: StatusUpdate,
+    version: string,
+    isPaused: boolean,
+    term: AbortSignal,
+  ): Promise<{ answer: unknown; isContested: boolean }> {
     try {
-      return { answer: await this.#patch(update, update.hasOnlySharedLists, term), isContested: false };
+      return { answer: await this.#patch(update, version, update.hasOnlySharedLists, term), isContested: false };
     } catch (error) {
-      if (!isApplyConflict(error)) throw error;
-      const answer = await this.#patch(update, true, term);
+      if (isPaused || !isApplyConflict(error)) throw error;
+      const answer = await this.#patch(update, version, true, term);
       const isContested = !update.expects(error);
       if (isContested) this.options.onConflict?.(update.live.ref, update.live.uid, error.message);
       return { answer, isContested };
     }
   }
 
+  /** Returns the resourceVersion for the apply. */
+  async #prune({ live, pruned }: StatusUpdate, signal: AbortSignal): Promise<string> {
+    if (pruned === undefined) return live.version;
+    const answer = await this.options.client.json({
+      method: 'PATCH',
+      path: this.#pathOf(live),
+      contentType: 'application/merge-patch+json',
+      body: { metadata: { resourceVersion: live.version }, status: pruned },
+      signal,
+    });
+    return (answer as { metadata: { resourceVersion: string } }).metadata.resourceVersion;
+  }
+
+  #targetOf({ ref, apiVersion }: LiveStatus): StatusWriterOptions['targets'][number] {
+    const target = this.#targets.get(ref.alias);
+    if (target === undefined) throw new Error(`the status of ${ref.alias} is not written`);
+    return { ...target, apiVersion: apiVersion ?? target.apiVersion };
+  }
+
+  #pathOf(live: LiveStatus): string {
+    return `${objectPath(this.#targetOf(live), live.ref.namespace, live.ref.name)}/status`;
+  }
+
   /**
    * Applying no status releases our fields. The resourceVersion protects an object that has replaced this one, since
    * the status subresource of a custom resource ignores the uid. It also protects concurrent changes to a shared list.
    */
-  async #patch({ live, status }: StatusUpdate, isForced: boolean, signal: AbortSignal): Promise<unknown> {
-    const { ref, uid, version } = live;
-    const target = this.#targets.get(ref.alias);
-    if (target === undefined) return undefined;
+  async #patch(
+    { live, status }: StatusUpdate,
+    version: string,
+    isForced: boolean,
+    signal: AbortSignal,
+  ): Promise<unknown> {
+    const { ref, uid } = live;
     const { namespace, name } = ref;
-    const { apiVersion = target.apiVersion } = live;
+    const { apiVersion, kind } = this.#targetOf(live);
     const metadata = {
       name,
       ...(namespace === '' ? {} : { namespace }),
@@ -232,10 +289,10 @@ export class StatusWriter {
     };
     const answer = await this.options.client.json({
       method: 'PATCH',
-      path: `${objectPath({ ...target, apiVersion }, namespace, name)}/status`,
+      path: this.#pathOf(live),
       query: { fieldManager: this.options.manager, ...(isForced ? { force: 'true' } : {}) },
       contentType: 'application/apply-patch+yaml',
-      body: { apiVersion, kind: target.kind, metadata, status },
+      body: { apiVersion, kind, metadata, status },
       signal,
     });
     this.#live.answered(ref, answer);

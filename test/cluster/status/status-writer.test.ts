@@ -277,8 +277,16 @@ describe('a status', () => {
       writer.changed([api.overwrite('a', { up: i })]);
       await pass(1_000);
     }
-    expect(api.calls.map(({ query }) => query?.['force'])).toEqual([undefined, undefined, 'true']);
+    expect(api.calls.map(({ query }) => query?.['force'])).toEqual([
+      undefined,
+      undefined,
+      'true',
+      undefined,
+      undefined,
+    ]);
+    expect(api.objects.get('a')?.status).toEqual({ up: 2 });
     expect(conflicts).toEqual([expect.stringMatching(/^a uid-11 .*conflict with "other"/)]);
+    api.faults = [conflict];
     await pass(60_000);
     expect(api.objects.get('a')?.status).toEqual({ up: true });
     expect(results).toEqual(['written', 'forced', 'forced']);
