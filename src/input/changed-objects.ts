@@ -154,7 +154,8 @@ function validate(object: InputObject, watched: readonly TypeMeta[], options: Ch
   checkNamespace(object, options.namespace);
   // A placeholder may not fit its field, but the real value can.
   if (options.isTree === true && (object.encrypted ?? object.placeholders)) return undefined;
-  const errors = options.validate === 'ignore' || options.operation === 'DELETE' ? [] : fieldErrors(object);
+  const isNew = options.isTree !== true;
+  const errors = options.validate === 'ignore' || options.operation === 'DELETE' ? [] : fieldErrors(object, isNew);
   if (options.validate === 'strict' && errors.length > 0) return denied('invalid', errors.join('\n'));
   for (const error of errors) warn(error);
   return undefined;

@@ -16,7 +16,7 @@ import { systemErrorCode } from '../util/system-error.js';
 import { UsageError } from '../util/usage-error.js';
 import { type Build, kindAffectsTraffic, valueOf } from './build/build.js';
 import { Checkout } from './build/checkout.js';
-import { deploy, type Step } from './build/deploy.js';
+import { deploy, isFollowed, type Step } from './build/deploy.js';
 import { buildEnvironments, type Environment, forgetEnvironments } from './build/environment.js';
 import type { ChartOptions } from './build/helm/releases.js';
 import { mergeSteps } from './build/merge.js';
@@ -211,7 +211,12 @@ class InputReader {
 
   readSingleFile(file: string, reading: FileReading): void {
     this.#readFile(file, reading, kustomizePatches([file]), 'deployed');
-    if (!this.#isDiff) return;
+    if (!this.#isDiff) {
+      const reason = 'only the builds of a directory are run; pass the directory';
+      return this.input.objects
+        .filter(isFollowed)
+        .forEach((one) => this.#notEvaluated({ subject: titleOf(one), reason }));
+    }
     const entry = { objects: [...this.input.objects], problems: [], inputs: [], isPlain: true };
     const steps = deploy(entry, [file], new Sources(this.#checkout));
     const inputs = steps.flatMap((step) => step.inputs).map((one) => this.#checkout.label(one));
@@ -254,13 +259,14 @@ class InputReader {
       if (error !== undefined) {
         this.input.errors.push(singleLine(error));
         this.input.skipped.push({ subject, reason: 'unreadable', gap: 'unreadable' });
-      }
+      } else if (!this.#isDiff) this.#notEvaluated(problem);
     }
-    // A release of a remote chart is no news outside of `diff`, which lists what changed.
-    for (const { problems } of steps.filter(({ inputs }) => inputs.length > 0 && !this.#isDiff))
-      for (const { subject, reason, error } of problems)
-        if (error === undefined) this.input.warnings.push(`${subject} was not built: ${reason}`);
     for (const object of merged.objects) this.#add({ ...object, isBuilt: true });
+  }
+
+  /** `diff` lists only what has changed. Every other command takes its exit code from the gaps of its summary. */
+  #notEvaluated({ subject, reason, isRendered }: Omit<Unevaluated, 'content'>): void {
+    this.input.skipped.push({ subject, reason: `not evaluated: ${reason}`, ...(!isRendered && { gap: 'omitted' }) });
   }
 
   /** Reading the file would hide that a change has taken it off the list of a kustomization. */

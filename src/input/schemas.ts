@@ -1,7 +1,7 @@
 import * as generated from '@kubernetes/client-node/dist/gen/models/all.js';
 import * as z from 'zod';
 import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
-import { FIELD_RULES, MODEL_RULES, REQUIRED_FIELDS } from './api-rules.js';
+import { base64, FIELD_RULES, MODEL_RULES, REQUIRED_FIELDS } from './api-rules.js';
 import { groupOf } from '../cluster/client/api-group.js';
 import { specSchemas } from './gateway/crd-schema.js';
 import { knownFields } from './known-fields.js';
@@ -25,11 +25,6 @@ const MODELS = generated as unknown as Readonly<Record<string, { readonly attrib
 const QUANTITY =
   /^(?:limits|requests|hard|used|capacity|allocatable|overhead|podFixed|sizeLimit|divisor|averageValue)$/;
 const QUANTITY_MODEL = /^(?:V1LimitRangeItem|V2MetricTarget)$/;
-
-const base64 = z
-  .string()
-  .overwrite((text) => text.replace(/[\r\n]/g, ''))
-  .pipe(z.base64('must be base64-encoded'));
 
 const schemas = new Map<string, z.ZodType>();
 
@@ -77,11 +72,10 @@ function modelSchema(model: string): z.ZodType {
   );
 }
 
-/** Builds a schema once, with the rule about the whole model. */
+/** Builds a schema once, with the rules about the whole model. */
 function cached(key: string, model: string, build: () => z.ZodType<Record<string, unknown>>): z.ZodType {
-  const rule = MODEL_RULES[model];
   return schemas.getOrInsertComputed(key, () =>
-    rule === undefined ? build() : build().refine(rule[0], { ...rule[1] }),
+    (MODEL_RULES[model] ?? []).reduce((schema, [holds, issue]) => schema.refine(holds, { ...issue }), build()),
   );
 }
 

@@ -14,6 +14,8 @@ export interface Unevaluated {
   readonly mayReadAnyFile?: true;
   /** It is unreadable, but nothing suggests that it is applied as a manifest. */
   readonly isForeign?: boolean;
+  /** Its objects are in the input, but can be different in the cluster. */
+  readonly isRendered?: true;
   /** A note already describes it, so it is reported only if it changes. */
   readonly isNoted?: true;
 }

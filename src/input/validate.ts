@@ -4,6 +4,7 @@ import type { FieldPath } from '../manifests/manifest-problem.js';
 import { formatPath } from '../manifests/manifest.js';
 import { hintFor, nearest } from '../config/mistakes/diagnostics.js';
 import { apiVersionsOf } from '../config/render-config.js';
+import { CREATION_SCHEMA } from './api-rules.js';
 import { isGatewayKind } from './gateway/crd-schema.js';
 import type { InputObject } from './read-input.js';
 import { hasSchema, isKubernetesGroup, schemasOf, type TypeMeta } from './schemas.js';
@@ -24,8 +25,9 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Schema violations as `file:line: object: field: problem`. They never contain a value, which may be a secret. */
-export function fieldErrors(object: InputObject): readonly string[] {
-  const issues = fewestIssues(object);
+export function fieldErrors(object: InputObject, isNew = false): readonly string[] {
+  const ofCreation = isNew ? CREATION_SCHEMA.safeParse(object.source?.value).error?.issues : undefined;
+  const issues = [...fewestIssues(object), ...(ofCreation ?? [])];
   const errors = issues.slice(0, MAX_ERRORS).map(({ path, message }) => located(object, path as FieldPath, message));
   if (issues.length > MAX_ERRORS) errors.push(`${titleOf(object)}: ${issues.length - MAX_ERRORS} more errors`);
   return errors;

@@ -90,7 +90,13 @@ export function overlay(base: unknown, top: unknown, nulls: 'keep' | 'remove'): 
 
 function layersOf({ name, text }: ValuesFile): Layer[] {
   const lineCounter = new LineCounter();
-  const options = { version: '1.1', customTags: helmTags, prettyErrors: false, lineCounter } as const;
+  const options = {
+    version: '1.1',
+    customTags: helmTags,
+    prettyErrors: false,
+    uniqueKeys: false,
+    lineCounter,
+  } as const;
   const source = text.replaceAll(/\r\n?/g, '\n');
   return parseAllDocuments(source, options).map((document) => {
     const diagnostics = new Diagnostics(name, document, lineCounter);

@@ -12,7 +12,7 @@ import {
 import { join, relative, sep } from 'node:path';
 import { MAX_FILE_BYTES, TOO_LARGE } from './manifest.js';
 import { systemErrorCode } from '../util/system-error.js';
-import { decodeText } from '../util/decode-text.js';
+import { decodeText, REPLACEMENT } from '../util/decode-text.js';
 
 /** Paths here are relative to the directory, with `/`, so that path order is the same everywhere. */
 
@@ -163,11 +163,8 @@ function readUpTo(descriptor: number, size: number): Buffer {
 
 /** A half-written file may end inside a character; taking a replacement for it would change an object. */
 export function decode(bytes: Buffer): FileReading {
-  try {
-    return { kind: 'text', text: decodeText(bytes) };
-  } catch {
-    return { kind: 'unreadable', message: 'is not UTF-8 text' };
-  }
+  const text = decodeText(bytes);
+  return text.endsWith(REPLACEMENT) ? { kind: 'unreadable', message: 'is not UTF-8 text' } : { kind: 'text', text };
 }
 
 function failure(error: unknown): FileReading {

@@ -43,7 +43,8 @@ export interface ManifestOptions {
   /** Kinds for which this returns false may have duplicate keys. By default every kind is watched. */
   readonly isWatched?: (apiVersion: string, kind: string) => boolean;
   /**
-   * The file is complete and meant for kubectl: booleans are those of YAML 1.1, and unwatched kinds need no name.
+   * The file is complete and meant for kubectl: booleans are those of YAML 1.1, the last of a repeated key counts, and
+   * unwatched kinds need no name.
    * In a watched directory, a missing name may mean that the file is still being written.
    */
   readonly offline?: boolean;
@@ -69,7 +70,7 @@ interface ObjectPlace {
 /**
  * Reads the objects in all documents of a YAML or JSON text, and flattens lists. It returns problems and never throws.
  * The limits are 32 MiB, 64 levels of nesting, and a million values after YAML aliases are expanded.
- * A duplicate key is a problem in a watched kind. Keys such as `__proto__` are ordinary data.
+ * Without `offline`, a duplicate key is a problem in a watched kind. Keys such as `__proto__` are ordinary data.
  */
 export function parseManifests(text: string, file: string, options: ManifestOptions = {}): ManifestResult {
   if (Buffer.byteLength(text) > MAX_FILE_BYTES) return { objects: [], problems: [{ message: TOO_LARGE }] };
@@ -80,7 +81,8 @@ export function parseManifests(text: string, file: string, options: ManifestOpti
 
 /** The documents of a YAML or JSON stream with any line endings. */
 export function documentsOf(text: string): readonly DocumentText[] {
-  const normalized = text.replace(/\r(?!\n)/g, '\n');
+  // Files that were joined can each start with a byte order mark.
+  const normalized = text.replace(/\r(?!\n)/g, '\n').replace(/^(---[ \t]*\r?\n)\ufeff/gm, '$1');
   return splitJsonStream(normalized) ?? splitDocuments(normalized);
 }
 
@@ -100,7 +102,9 @@ class ManifestReader {
     if (loaded.ok) return this.#takeDocument(document, loaded.value);
     if (loaded.problem.message === DUPLICATE_KEY && !hasTwoKinds(document)) {
       const lenient = loadYaml(document, file, { yaml11Booleans, duplicateKeys: true });
-      if (lenient.ok && this.#holdsOnlyUnwatched(lenient.value)) return this.#takeDocument(document, lenient.value);
+      const isOneObject = this.options.offline === true && kindLinesOf(document).length <= 1;
+      if (lenient.ok && (isOneObject || this.#holdsOnlyUnwatched(lenient.value)))
+        return this.#takeDocument(document, lenient.value);
     }
     this.#record(loaded.problem);
   }
@@ -199,8 +203,12 @@ export type Mapping = Readonly<Record<string, unknown>>;
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/;
 
 /** Two objects without `---` between them. The second would silently replace the first. */
-function hasTwoKinds({ text }: DocumentText): boolean {
-  return new Set(text.match(/^["']?kind["']? *:.*/gm)).size > 1;
+function hasTwoKinds(document: DocumentText): boolean {
+  return new Set(kindLinesOf(document)).size > 1;
+}
+
+function kindLinesOf({ text }: DocumentText): readonly string[] {
+  return text.match(/^["']?kind["']? *:.*/gm) ?? [];
 }
 
 /** SOPS adds its metadata to every document of a file, including those in which it encrypts nothing. */

@@ -1,5 +1,9 @@
-/** UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it and kubectl reads it. Throws on damaged text. */
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+
+/** What takes the place of bytes that are not text. */
+export const REPLACEMENT = '\ufffd';
+
+/** Decodes as kubectl does: UTF-8, or UTF-16 with a byte order mark. */
 export function decodeText(bytes: Buffer): string {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-  return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  return legacyHookDecode(bytes, 'utf-8');
 }

@@ -22,6 +22,7 @@ import {
 } from '../cluster/api-contract.js';
 import { kubeconfigContract } from '../cluster/client/kubeconfig-contract.js';
 import { until } from '../support/until.js';
+import { disagreements } from './api-rules.js';
 import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 
@@ -162,6 +163,13 @@ describe('a real kube-apiserver', () => {
     expect(await render('ConfigMap', 'theirs', {})).toMatchObject({ failures: [{ reason: 'foreign' }] });
     await remove(`${MAPS}/theirs`);
     expect(await render('ConfigMap', 'theirs', {})).toMatchObject({ applied: 1, failures: [] });
+  });
+
+  it('refuses the same generated objects as the offline commands', async () => {
+    const { found, refused } = await disagreements(client, 1500);
+    expect(found).toEqual([]);
+    expect(refused).toBeGreaterThan(500);
+    expect(refused).toBeLessThan(1200);
   });
 
   it('stores every UTF-16 code unit of an apply as it does that of a create', async () => {

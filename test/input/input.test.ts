@@ -43,6 +43,9 @@ describe('reading', () => {
     ['UTF-16LE', Buffer.from(`\ufeff${INGRESS}---\n${INGRESS}`, 'utf16le')],
     ['UTF-16BE', Buffer.from(`\ufeff${INGRESS}---\n${INGRESS}`, 'utf16le').swap16()],
     ['CR line endings', `${INGRESS}---\n${INGRESS}`.replaceAll('\n', '\r')],
+    ['joined files with byte order marks', `\ufeff${INGRESS}---\r\n\ufeff${INGRESS}`],
+    ['a comment in Windows-1252', Buffer.from(`# f\xfcr alle\n${INGRESS}---\n${INGRESS}`, 'latin1')],
+    ['a repeated key', `${INGRESS.replace('spec:', 'spec: { rules: [] }\nspec:')}---\n${INGRESS}`],
     ['concatenated JSON', JSON_INGRESS + JSON_INGRESS],
     ['JSON lines', `${JSON_INGRESS}\n${JSON_INGRESS}\n`],
     ['unencrypted documents of a SOPS file', `${INGRESS}sops: { mac: "ENC[x]" }\n---\n${SOPS_SECRET}---\n${INGRESS}`],
@@ -51,7 +54,7 @@ describe('reading', () => {
   });
 
   it.each([
-    ['a duplicate key in a watched kind', `${INGRESS}spec: {}\n`],
+    ['a missing separator between objects of one kind', INGRESS + INGRESS],
     ['a missing document separator', INGRESS + object('v1', 'ConfigMap')],
     ['a stray document separator', INGRESS.replace('spec:', '---\nspec:')],
     ['a missing kind', INGRESS.replace('kind:', 'knd:')],
@@ -84,7 +87,11 @@ describe('reading', () => {
       'prod/kustomization.yaml': 'resources: [../base]\npatches: [{ path: host.yaml }]\n',
     });
     expect(objects.map(({ kind }) => kind)).toEqual(['Deployment', 'Ingress', 'Cluster']);
-    expect(skipped.map(({ subject, reason, gap }) => [relative(root, subject), reason, gap])).toEqual([
+    const { unbuilt, files } = Object.groupBy(skipped, ({ reason }) =>
+      /^not evaluated/.test(reason) ? 'unbuilt' : 'files',
+    );
+    expect(unbuilt.map(({ gap }) => gap)).toEqual(['omitted', 'omitted', 'omitted']);
+    expect(files.map(({ subject, reason, gap }) => [relative(root, subject), reason, gap])).toEqual([
       ['base/tls.yaml', 'encrypted with SOPS', undefined],
       ['base/tls2.yaml', 'encrypted with SOPS', undefined],
       ['base/tls3.yaml', 'encrypted with SOPS', 'omitted'],

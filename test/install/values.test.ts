@@ -26,6 +26,8 @@ describe('manifests --values', () => {
     ['a byte order mark and CRLF', `\ufeff${text.replaceAll('\n', '\r\n')}`],
     ['CR', text.replaceAll('\n', '\r')],
     ['UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
+    ['a repeated key', `server: { replicas: 1 }\n${text}`],
+    ['a comment in Windows-1252', Buffer.from(`# f\xfcr alle\n${text}`, 'latin1')],
     ['several documents', `server: { replicas: 1 }\n---\n${text}---\n`],
   ])('reads %s', (_name, content) => {
     expect(resolve(content).options.replicas).toBe(7);
@@ -48,7 +50,6 @@ describe('manifests --values', () => {
     ['image: { tag: 1.10 }', /image.tag.*put it in quotes/],
     ['service: { annotations: { internal: true } }', /internal.*put it in quotes/],
     ['service: { type: nodeport }', /did you mean "NodePort"/],
-    ['server: {}\nserver: {}', /values.yaml:2:1.*unique/],
     ['extraContext: &a { b: *a }', /invalid YAML/],
     ['- a', /must be a mapping/],
     ['server:\n\u00a0\u00a0replicas: 3', /values.yaml:2:1.*no-break space/],

@@ -1,12 +1,13 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { walk } from '../../manifests/manifest-files.js';
+import { decodeText } from '../../util/decode-text.js';
 import { withDefaultNamespace, type InputObject } from '../input-object.js';
 import { titleOf } from '../summary.js';
 import { type Build, BuildError, type Job, pick, valueOf, withContext, withValue } from './build.js';
 import { matches } from './glob.js';
 import { renderArgoSource } from './helm/releases.js';
-import { at, listAt, mergeValues, textAt } from './helm/values.js';
+import { at, listAt, mergeValues, parseValues, textAt } from './helm/values.js';
 import { type ArgoCluster, LOCAL_SERVER } from './place.js';
 import type { Sources } from './sources.js';
 import { kustomizationIn, patchesTraffic } from './stage.js';
@@ -37,9 +38,7 @@ export function sourcesOf(application: InputObject): readonly unknown[] {
 
 /** What one source of an Application applies. Throws BuildError. */
 export function argoJob(application: InputObject, source: unknown, sources: Sources): Job {
-  const release = (chart: string): Job =>
-    sources.release(chart, (context) => renderArgoSource(application, source, context), application);
-  if (textAt(source, 'chart') !== '') return release('');
+  if (textAt(source, 'chart') !== '') return releaseJob(application, source, '', sources);
   const namespace = textAt(valueOf(application), 'spec.destination.namespace');
   const path = textAt(source, 'path');
   const revision = textAt(source, 'targetRevision');
@@ -50,8 +49,28 @@ export function argoJob(application: InputObject, source: unknown, sources: Sour
       namespace,
     });
   const { directory, ...origin } = local;
+  const overrides = ['.argocd-source.yaml', `.argocd-source-${application.name}.yaml`].flatMap(
+    (name) => sources.checkout.find(directory, name) ?? [],
+  );
+  const layers = overrides.map((file) => {
+    const values = parseValues(decodeText(readFileSync(file)));
+    if (values === undefined)
+      throw new BuildError(`${basename(file)} is not a YAML mapping`, sources.checkout.digest(directory));
+    return pick(values, ['helm', 'kustomize', 'directory', 'plugin']);
+  });
+  const job = directoryJob(application, mergeValues(source, ...layers), directory, sources);
+  return { ...job, ...origin, inputs: [...job.inputs, ...overrides] };
+}
+
+function releaseJob(application: InputObject, source: unknown, chart: string, sources: Sources): Job {
+  return sources.release(chart, (context) => renderArgoSource(application, source, context), application);
+}
+
+function directoryJob(application: InputObject, source: unknown, directory: string, sources: Sources): Job {
+  const namespace = textAt(valueOf(application), 'spec.destination.namespace');
   const isKustomize = kustomizationIn(directory) !== undefined && at(source, 'helm') === undefined;
-  if (!isKustomize && existsSync(join(directory, 'Chart.yaml'))) return { ...release(path || '.'), ...origin };
+  if (!isKustomize && existsSync(join(directory, 'Chart.yaml')))
+    return releaseJob(application, source, textAt(source, 'path') || '.', sources);
   const files = isKustomize ? [] : filesOf(directory, at(source, 'directory'));
   const resources = isKustomize ? undefined : files.filter((file) => /\.(?:ya?ml|json)$/.test(file));
   const job = sources.kustomize.job(directory, { overlay: pick(at(source, 'kustomize'), KUSTOMIZE_FIELDS), resources });
@@ -72,7 +91,7 @@ export function argoJob(application: InputObject, source: unknown, sources: Sour
       objects: build.objects.map((one) => inNamespace(one, namespace)),
     };
   };
-  return { ...job, ...origin, run };
+  return { ...job, run };
 }
 
 function withoutWorkloadPatches(source: unknown): unknown {
@@ -97,7 +116,7 @@ function filesOf(directory: string, options: unknown): readonly string[] {
         .filter((entry) => !entry.isDirectory())
         .map(({ name }) => join(path, name)),
     )
-    .filter((file) => matches(include, file) && !matches(exclude, file))
+    .filter((file) => !file.startsWith('.argocd-source') && matches(include, file) && !matches(exclude, file))
     .sort()
     .map((file) => `./${file}`);
 }

@@ -90,18 +90,25 @@ function postBuild(build: Build, object: InputObject, sources: Sources): Build {
     }
   };
   // Reports show hosts and paths, so a value from a Secret is never substituted.
-  for (const one of variableSources(object, sources))
+  const given = variableSources(object, sources);
+  for (const one of given)
     if (one !== undefined) set(at(JSON.parse(one.text), 'data'), one.kind === 'Secret' || one.encrypted === true);
   set(at(valueOf(object), 'spec.postBuild.substitute'), false);
-  const objects = build.objects.map((one): InputObject => ({ ...substitute(one, variables), isSubstituted: true }));
+  // A source that is only in the cluster can have any variable. Without variables, Flux substitutes nothing.
+  const undefinedNames = given.includes(undefined) || variables.size === 0 ? undefined : new Set<string>();
+  const objects = build.objects.map((one): InputObject => ({
+    ...substitute(one, variables, undefinedNames),
+    isSubstituted: true,
+  }));
   const unknown = objects.flatMap((one) => (kindAffectsTraffic(one.kind) ? (one.placeholders ?? []) : []));
-  const problems = [...new Set(unknown)]
-    .filter((name) => written.has(name))
-    .map((name) => ({
-      subject: `${titleOf(object)}, variable ${name}`,
-      reason: 'a placeholder stands for its value, which is secret or is changed by an operation',
-      content: written.get(name),
-    }));
+  const problems = [...new Set(unknown.filter((name) => written.has(name))), ...(undefinedNames ?? [])].map((name) => ({
+    subject: `${titleOf(object)}, variable ${name}`,
+    reason: written.has(name)
+      ? 'a placeholder stands for its value, which is secret or is changed by an operation'
+      : 'it is not defined, so Flux replaces it with nothing, or fails; define it, or correct its name',
+    content: written.get(name) ?? true,
+    isRendered: true as const,
+  }));
   const context = { variables: Object.fromEntries(written) };
   return { ...build, objects, problems: [...build.problems.map((one) => withContext(one, context)), ...problems] };
 }

@@ -3,7 +3,7 @@ import { isRecord } from '../../util/is-record.js';
 import type { InputObject } from '../input-object.js';
 import { titleOf } from '../summary.js';
 import type { Unevaluated } from '../unevaluated.js';
-import { BuildError, valueOf, withValue } from './build.js';
+import { BuildError, kindAffectsTraffic, valueOf, withValue } from './build.js';
 import { digestOf } from './helm/template.js';
 import { at, parseValues } from './helm/values.js';
 
@@ -17,8 +17,9 @@ const MAX_GROWTH = 2 ** 22;
 /**
  * Substitutes as Flux does, with placeholders for unknown values. Without `variables`, only names in upper case count,
  * because NGINX writes its own variables in the same way. Throws BuildError.
+ * @param undefinedNames Given if there are no other variables. It gets the names that Flux replaces with nothing.
  */
-export function substitute(object: InputObject, variables?: Variables): InputObject {
+export function substitute(object: InputObject, variables?: Variables, undefinedNames?: Set<string>): InputObject {
   if (!object.text.includes('${') || isDisabled(object) || (object.isSubstituted && !variables)) return object;
   const placeholders = new Set(object.placeholders);
   let growth = 0;
@@ -33,6 +34,10 @@ export function substitute(object: InputObject, variables?: Variables): InputObj
       if (fallback !== undefined && !value && !isSecret) return expand(fallback, field);
       if ((growth += value?.length ?? 0) > MAX_GROWTH) throw new BuildError('its variables are too large', object.text);
       if (value !== undefined && (operation === '' || fallback !== undefined)) return value;
+      if (undefinedNames !== undefined && variables?.has(name) === false) {
+        if (kindAffectsTraffic(object.kind)) undefinedNames.add(name);
+        return '';
+      }
       placeholders.add(name);
       return placeholder(name, field, text.slice(Math.max(0, offset - 1), offset), text.charAt(offset + match.length));
     });
@@ -84,10 +89,20 @@ function isDisabled(object: InputObject): boolean {
     .some(([name, value]) => name === 'kustomize.toolkit.fluxcd.io/substitute' && value === 'disabled');
 }
 
+const namesByAddress = new Map<string, string>();
+
+/** Puts the variables back in place of their addresses, which a reader would take for a real allow list. */
+export function withVariableNames(report: string): string {
+  return report.replace(/(198\.18\.\d+\.\d+)(?:\/32)?/g, (all, address: string) =>
+    namesByAddress.has(address) ? `\${${namesByAddress.get(address)}}` : all,
+  );
+}
+
 /** A value that depends only on the variable's name, and has the form that the field's name suggests. */
 function placeholder(name: string, field: string, before: string, after: string): string {
   const hash = parseInt(digestOf(name).slice(0, 4), 16);
   const address = `198.18.${hash >> 8}.${hash & 255}`;
+  namesByAddress.set(address, name);
   if (/source-range|(?:allow|deny|white|black)-?list|cidr|sourceRange/i.test(field))
     return before === '/' ? '32' : after === '/' ? address : `${address}/32`;
   if (/(?:^ip|IP|[aA]ddresse)s?$/.test(field)) return address;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { singleLine } from '../../input/summary.js';
-import { decode } from '../../manifests/manifest-files.js';
+import { decodeText } from '../../util/decode-text.js';
 import { round } from '../../util/statistics.js';
 import { messageOf } from '../../util/system-error.js';
 import { UsageError } from '../../util/usage-error.js';
@@ -29,14 +29,12 @@ export function readBaseline(path: string): Baseline {
 
 function readJson(path: string): unknown {
   try {
-    const reading = decode(readFileSync(path));
-    if ('text' in reading) return JSON.parse(reading.text.replace(/^\ufeff/, ''));
+    return JSON.parse(decodeText(readFileSync(path)));
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw unusable(path, messageOf(error));
     // The parser's own message quotes the file, which may be a Secret that was passed by mistake.
     throw unusable(path, `not valid JSON${/ at position \d+/.exec(error.message)?.[0] ?? ''}`);
   }
-  throw unusable(path, 'not UTF-8 or UTF-16 text');
 }
 
 function unusable(path: string, cause: string): UsageError {

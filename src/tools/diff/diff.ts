@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { RenderConfig } from '../../config/render-config.js';
 import { KIND } from '../../config/schema/schema.js';
 import { gatewayController } from '../../input/gateway/gateways.js';
+import { withVariableNames } from '../../input/build/variables.js';
 import { configForInput, hasOwnClass, NO_GATEWAY_CLASS } from '../../input/gateway/opt-in.js';
 import { IngressClasses, isIngress } from '../../input/ingress-classes.js';
 import type { InputOptions } from '../../input/options.js';
@@ -108,7 +109,7 @@ export async function diff(oldPath: string, newPath: string, given: DiffOptions)
 
 /** Also sets the exit code. */
 export function printReport(report: FullReport, format: DiffFormat): void {
-  process.stdout.write(formatReport(report, format));
+  process.stdout.write(withVariableNames(formatReport(report, format)));
   process.exitCode = Math.max(exitCodeOf(report), report.failedOn.length > 0 ? 1 : 0);
 }
 

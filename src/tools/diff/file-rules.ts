@@ -71,7 +71,13 @@ const RULES: readonly FileRule[] = [
   {
     status: 'irrelevant',
     reason: 'outside the path, and nothing there refers to it',
-    applies: ({ isInPath, isUnreached, reader }) => !isInPath && !isUnreached && reader === undefined,
+    applies: ({ isInPath, isUnreached, reader, path }) =>
+      !isInPath && !isUnreached && reader === undefined && basename(path) !== '.sourceignore',
+  },
+  {
+    status: 'unseen',
+    reason: 'Flux or Argo CD may read it, and it was not evaluated',
+    applies: ({ path }) => /^\.(argocd-source|sourceignore)/.test(basename(path)),
   },
   {
     status: 'unseen',

@@ -50,7 +50,10 @@ describe('entry points', () => {
     try {
       const reason = expect.stringContaining('neither kustomize nor kubectl is on PATH');
       expect(read(root)).toMatchObject({ objects: [], unevaluated: [{ subject: 'kustomization.yaml', reason }] });
-      expect(read(root, '-f')).toMatchObject({ objects: [{ name: 'web' }], warnings: [reason] });
+      expect(read(root, '-f')).toMatchObject({
+        objects: [{ name: 'web' }],
+        skipped: expect.arrayContaining([{ subject: expect.any(String), reason, gap: 'omitted' }]),
+      });
     } finally {
       process.env['PATH'] = PATH;
     }

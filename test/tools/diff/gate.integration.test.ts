@@ -314,3 +314,100 @@ describe('a configuration that declares no traffic', () => {
     expect(result).toEqual(expect.objectContaining({ code, stdout: expect.stringContaining(text) }));
   });
 });
+
+describe('what only Flux, Argo CD or the cluster knows', () => {
+  const ALLOW = 'whitelist-source-range';
+  const sourceRef = { kind: 'GitRepository', name: 'flux-system' };
+  const apps = (postBuild) => ({
+    'clusters/main/apps.yaml': object('kustomize.toolkit.fluxcd.io/v1', 'Kustomization', 'apps', {
+      path: './apps',
+      sourceRef,
+      postBuild,
+    }),
+    'apps/edge.yaml': gateway('public'),
+  });
+  const chart = (...templates) => ({
+    'chart/Chart.yaml': 'apiVersion: v2\nname: web\nversion: 1.0.0\n',
+    'chart/values.yaml': 'range: 10.0.0.0/8\ntag: one\nlogin: true\n',
+    ...Object.fromEntries(
+      templates.map((one, at) => [`chart/templates/${at}.yaml`, typeof one === 'string' ? one : JSON.stringify(one)]),
+    ),
+  });
+  const application = (helm) => ({
+    'argo/web.yaml': object('argoproj.io/v1alpha1', 'Application', 'web', {
+      source: { repoURL: 'https://git.example.com/shop.git', path: 'chart', helm },
+      destination: { name: 'in-cluster', namespace: 'shop' },
+    }),
+  });
+  const listed = site({ [ALLOW]: '{{ .Values.range }}' });
+  const parameter = (name, value) => ({ parameters: [{ name, value }] });
+
+  test('an undefined variable is empty, and unseen', async () => {
+    const before = { ...apps({ substitute: { VPN: '10.8.0.0/16' } }), 'apps/web.yaml': site({ [ALLOW]: '${VPN}' }) };
+    const { failedOn, coverage } = await gate(before, { 'apps/web.yaml': site({ [ALLOW]: '${VPN_RANGE}' }) });
+    expect(failedOn).toEqual(['access-removed', 'unseen']);
+    expect(coverage.unseen).toMatchObject([{ subject: 'Kustomization shop/apps, variable VPN_RANGE' }]);
+  });
+
+  test('a variable that only the cluster has is shown by its name', async () => {
+    const before = apps({ substituteFrom: [{ kind: 'Secret', name: 'in-the-cluster' }] });
+    const { failedOn, summaries } = await gate(before, { 'apps/web.yaml': site({ [ALLOW]: '${VPN}' }) });
+    expect([failedOn, summaries]).toEqual([[], ['shop.test/: shop/web:80, allow list ${VPN}']]);
+  });
+
+  test('a change of .sourceignore is unseen', async () => {
+    expect((await gate(apps(), { '.sourceignore': 'apps/policy.yaml\n' })).failedOn).toEqual(['unseen']);
+  });
+
+  test.each([
+    ['.argocd-source.yaml', parameter('range', '0.0.0.0/0'), ['shop.test/: allow list 10.0.0.0/8 removed']],
+    ['.argocd-source-web.yaml', parameter('tag', 'two'), []],
+  ])('%s overrides the parameters', async (name, helm, expected) => {
+    const { summaries, coverage } = await gate({ ...chart(listed), ...application() }, { [`chart/${name}`]: { helm } });
+    expect([summaries, coverage.unseen]).toEqual([expected, []]);
+  });
+
+  test.each([
+    ['range', ['unseen']],
+    ['tag', []],
+  ])('a variable of Argo CD in the parameter %s fails on %j', async (name, expected) => {
+    const pod = object('v1', 'Pod', 'web', { containers: [{ name: 'web', image: 'web:{{ .Values.tag }}' }] });
+    const { failedOn } = await gate(
+      { ...chart(listed, pod), ...application() },
+      application(parameter(name, '${ARGOCD_APP_REVISION}')),
+    );
+    expect(failedOn).toEqual(expected);
+  });
+
+  test.each([
+    ['login', ['unseen']],
+    ['tag', []],
+  ])('with an object behind a capability, a change of %s fails on %j', async (name, expected) => {
+    const policy = JSON.stringify(
+      object('traefik.io/v1alpha1', 'Middleware', 'login', { basicAuth: { secret: 'staff' } }),
+    );
+    const optional = `{{ if and .Values.login (.Capabilities.APIVersions.Has "traefik.io/v1alpha1/Middleware") }}${policy}{{ end }}`;
+    const { failedOn } = await gate(
+      { ...chart(listed, optional), ...application() },
+      application(parameter(name, 'false')),
+    );
+    expect(failedOn).toEqual(expected);
+  });
+
+  test.each([
+    ['migrate', ['--resources', '.'], 2],
+    ['review', ['-f', '.', '--resources', '/dev/null', '--ingress-class=nginx'], 2],
+    ['review', ['-f', 'remote.yaml', '--resources', '/dev/null', '--ingress-class=nginx'], 2],
+    ['render', ['--resources', '.', '--ingress-class=nginx', '-o', '../rendered'], 1],
+  ])('%s %j names a chart that it could not render', async (command, args, code) => {
+    const source = { repoURL: 'https://charts.example.com', chart: 'wiki', targetRevision: '1.0.0' };
+    const files = {
+      'web.yaml': site(),
+      'remote.yaml': object('argoproj.io/v1alpha1', 'Application', 'wiki', { source }),
+    };
+    const cwd = repository(scratch.folder(String(count++)), textsOf(files));
+    const result = await rendergate([command, ...args], { cwd });
+    expect(result.code).toBe(code);
+    expect(result.summary ?? result.stderr).toMatch(/1 skipped, not evaluated: .*Application \S*wiki/);
+  });
+});

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { MAX_FILE_BYTES, type ManifestObject } from '../../../manifests/manifest.js';
+import { decodeText } from '../../../util/decode-text.js';
 import { valuesAt } from '../../../store/json-path.js';
 import { pathInside } from '../inside.js';
 import type { LocalRelease } from '../place.js';
@@ -227,7 +228,7 @@ class ValueLayers {
     const stats = real === undefined ? undefined : statSync(real);
     if (real !== undefined && stats?.isFile() && stats.size <= MAX_FILE_BYTES) {
       this.#files.push(real);
-      return readFileSync(real, 'utf8');
+      return decodeText(readFileSync(real));
     }
     if (!isOptional || real !== undefined || /[*?[$:]/.test(file))
       this.refuse(`${file} is not a file of the repository`, file);

@@ -24,7 +24,11 @@ export type Output = { readonly objects: readonly Values[]; readonly sources: st
 const API_VERSIONS = [
   'networking.k8s.io/v1/Ingress',
   'networking.k8s.io/v1/IngressClass',
-  ...['', '/Gateway', '/HTTPRoute', '/GRPCRoute', '/TLSRoute'].map((kind) => `gateway.networking.k8s.io/v1${kind}`),
+  'gateway.networking.k8s.io/v1',
+  ...'Gateway ListenerSet HTTPRoute GRPCRoute TLSRoute TCPRoute BackendTLSPolicy'
+    .split(' ')
+    .map((kind) => `gateway.networking.k8s.io/v1/${kind}`),
+  'gateway.networking.k8s.io/v1beta1/ReferenceGrant',
   'monitoring.coreos.com/v1',
 ];
 
