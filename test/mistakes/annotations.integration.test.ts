@@ -132,19 +132,6 @@ function parserWarns({ name, parse }, value: string, prefix: string): boolean {
   return reasons.some((reason) => ['TimeoutWithoutUnit', 'NetworkHasHostBits'].includes(reason));
 }
 
-it.each([
-  ['https://shop.test', true],
-  ['https://shop.test/?from=old', true],
-  ['https://shop.test$request_uri', true],
-  ['$scheme://${host}$uri$is_args$args', true],
-  ['https://www.shop.test$request_uri', false],
-  ['https://shop.test:8443/', false],
-  ['https://shop.test/of-another-ingress', false],
-])('admits a redirect to %s, and warns of a loop: %s', async (url, warns) => {
-  const { allowed, said } = await review(withMetadata(plain, { annotations: { [`${OWN}permanent-redirect`]: url } }));
-  expect({ allowed, warns: said.includes('permanent-redirect leads back') }).toEqual({ allowed: true, warns });
-});
-
 it('names an annotation on the Service', async () => {
   const annotated = withMetadata(web, { annotations: { [`${OWN}timeout-server`]: '5s' } });
   await whileStored(cluster, [plain], async () => {

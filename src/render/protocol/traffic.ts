@@ -64,6 +64,8 @@ export interface Action {
   readonly description: string;
   /** Set if it answers the request. */
   readonly status?: number | undefined;
+  /** The URL of a redirect. It can have `$scheme`, `$host`, `$server_port`, `$request_uri`, `$uri`, `$is_args` and `$args`. */
+  readonly location?: string | undefined;
   /** It answers before the access rules. */
   readonly isPublic?: boolean | undefined;
   /** These restrict it to some requests. A host can be a wildcard for one label. */

@@ -6,6 +6,7 @@ import type { ObjectRef } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
 import { RenderFailure } from '../stages/template-fault.js';
 import { compareServedTraffic } from '../traffic/compare.js';
+import { loopWarnings, newLoops } from '../traffic/new-loops.js';
 import { declaredFaults, outageSuspects } from '../traffic/outages.js';
 import { shadowWarnings } from '../traffic/shadowed-routes.js';
 import { diffOf } from '../traffic/traffic-index.js';
@@ -25,17 +26,18 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   const willRenderAgain = body.backlog === 'compare' && relation !== undefined;
   const needsWarnings = !willRenderAgain && body.outcomeOnly !== true;
 
-  // Only an object that declares a fault can be denied for its traffic.
+  // Apart from a loop, only a declared fault gets an object denied for its traffic.
   const needsTraffic = needsWarnings || declaredFaults(session.traffic, body.change).length > 0;
   const { config } = session.context.plan;
   const before = review.parent.traffic;
   const isUnchanged = (object: ObjectRef): boolean => refKey(object) !== refKey(body.change);
-  const diff = diffOf(before, needsTraffic ? session.traffic : before, isUnchanged);
+  const diff = diffOf(before, session.traffic, isUnchanged);
   const isSuspect = outageSuspects(body.change, session.base.traffic, session.traffic);
-  const traffic = yield* compareServedTraffic(config, diff, isSuspect);
+  const traffic = yield* compareServedTraffic(config, needsTraffic ? diff : diffOf(before, before), isSuspect);
+  const loops = yield* newLoops(config, diff);
 
   // A deletion is never denied. Its author gets the Events as warnings.
-  const denials = body.change.text === undefined ? [] : denialsOf(session, body.change, traffic.found);
+  const denials = body.change.text === undefined ? [] : denialsOf(session, body.change, traffic.found, loops.found);
   if (denials.length > 0) throw new RenderFailure(denials);
   const bypasses = yield* reviewBypasses(session, before, body.change);
   if (bypasses.fault !== undefined) throw new RenderFailure([bypasses.fault]);
@@ -46,8 +48,9 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   const newer = new RenderedBackends(session.traffic, (key) => session.graph.valueOf(key));
   const { messages, losers } = trafficWarnings(config, traffic.found, (change) => becomesUnready(change, older, newer));
   const warnings = [
-    ...(traffic.isComplete && shadowed.isComplete && bypasses.isComplete ? [] : [INCOMPLETE_WARNING]),
+    ...([traffic, loops, shadowed, bypasses].every(({ isComplete }) => isComplete) ? [] : [INCOMPLETE_WARNING]),
     ...messages,
+    ...loopWarnings(loops.found),
     ...shadowed.found,
     ...(yield* warningsOf(session, body.change, losers)),
   ];

@@ -12,6 +12,7 @@ import type { InstanceResult } from '../stages/instance-result.js';
 import { DERIVE_WAVE, type PlannedInstance, plannedInstance } from '../stages/planned-instance.js';
 import { faultId, faultOf } from '../stages/template-fault.js';
 import type { TrafficChange } from '../traffic/compare.js';
+import { loopOutages, type NewLoop } from '../traffic/new-loops.js';
 import { outagesOf } from '../traffic/outages.js';
 
 /** The denials that the reviewed change introduces. One that an object already has does not block other edits. */
@@ -19,6 +20,7 @@ export function denialsOf(
   session: RenderSession,
   reviewed: ObjectRef,
   traffic: readonly TrafficChange[],
+  loops: readonly NewLoop[],
 ): readonly RenderFault[] {
   const faults = new Map<string, RenderFault>();
   for (const { instance, before, after } of session.changed.values()) {
@@ -33,7 +35,7 @@ export function denialsOf(
       faults.set(faultId(fault), fault);
     }
   }
-  return faults.size > 0 ? [...faults.values()] : outageFaults(session, reviewed, traffic);
+  return faults.size > 0 ? [...faults.values()] : outageFaults(session, reviewed, traffic, loops);
 }
 
 function denialsIn(result: InstanceResult | undefined): Denial[] {
@@ -46,9 +48,15 @@ function denialId(denial: Denial): string {
 }
 
 /** Only an update is denied. Gateway API requires that an object with an unsupported value can be created. */
-function outageFaults(session: RenderSession, reviewed: ObjectRef, traffic: readonly TrafficChange[]): RenderFault[] {
-  if (traffic.length === 0 || storedIn(session.base, reviewed) === undefined) return [];
-  return outagesOf(reviewed, traffic, session.base.traffic, session.traffic).map(({ fault, reason }) => {
+function outageFaults(
+  session: RenderSession,
+  reviewed: ObjectRef,
+  traffic: readonly TrafficChange[],
+  loops: readonly NewLoop[],
+): RenderFault[] {
+  if (traffic.length + loops.length === 0 || storedIn(session.base, reviewed) === undefined) return [];
+  const outages = outagesOf(reviewed, traffic, session.base.traffic, session.traffic);
+  return [...outages, ...loopOutages(reviewed, loops)].map(({ fault, reason }) => {
     const instance = plannedInstance(session.context.plan, parseInstanceKey(fault.owner), fault.owner);
     const { field, fix } = fault.record;
     return faultOfDenial(session, instance, parseDenial({ field, reason, fix }));

@@ -3,6 +3,7 @@ import { objectOfInstance, parseInstanceKey } from '../protocol/keys.js';
 import type { AccessRule, Action, Answer, Failure, Match, NamedObject } from '../protocol/traffic.js';
 import type { BackendRecord, Declaration, ListenerRecord, RouteRecord } from './declaration.js';
 import { includesHost } from './hosts.js';
+import { loopOf } from './redirect-target.js';
 import type { Requests, Resolution, Route, Router } from './router.js';
 import { first } from './traffic-index.js';
 
@@ -64,6 +65,15 @@ export function answerOf(
   for (const rule of record.access ?? []) if (!access.some(({ type }) => type === rule.type)) access.push(rule);
   const hasHost = (pattern: string): boolean => includesHost(pattern, requests.host);
   const certificate = router.certificate(requests.entryPoint, requests.host);
+  const actions = rules<Action>(({ actions = [] }) =>
+    actions.flatMap(({ skipsDefaultRoute, requestHosts, ...action }) =>
+      (skipsDefaultRoute === true && record.pathType === 'default') || requestHosts?.some(hasHost) === false
+        ? []
+        : [action],
+    ),
+  ).filter(({ path }) => path === undefined || router.coversPath(requests, { ...requests, ...exactly(path) }));
+  const [only, other] = backends;
+  if (only && !other) only.failure ??= loopOf(router, requests, { listener, route }, actions);
   return {
     object: objectOf(kinds, route),
     rule: record.field,
@@ -71,13 +81,7 @@ export function answerOf(
     certificate,
     ...(certificate !== undefined && listener?.record.hasHttp3 === true && { http3: true }),
     access,
-    actions: rules<Action>(({ actions = [] }) =>
-      actions.flatMap(({ skipsDefaultRoute, requestHosts, ...action }) =>
-        (skipsDefaultRoute === true && record.pathType === 'default') || requestHosts?.some(hasHost) === false
-          ? []
-          : [action],
-      ),
-    ).filter(({ path }) => path === undefined || router.coversPath(requests, { ...requests, ...exactly(path) })),
+    actions,
     backends,
     canary: canaryOf(router, route),
     failure: backends.find(({ failure }) => failure !== undefined)?.failure,

@@ -277,6 +277,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
       {
         description: text,
         'status?': number,
+        'location?': text,
         'scheme?': scheme,
         'hosts?': [text],
         'path?': text,

@@ -229,7 +229,7 @@ function asBytes(source: string): string {
  * An expression for the start of a path stands for its literal prefix. One for the whole path, and a string prefix, stand
  * for a longer path that no route can have.
  */
-function samplePath({ path, pathType, regex }: Requests): string {
+export function samplePath({ path, pathType, regex }: Requests): string {
   if (pathType === 'string-prefix') return `${path}*`;
   if (regex === undefined) return path;
   return (regex.prefix || '/') + (regex.isWhole === true ? '*' : '');

@@ -7,6 +7,7 @@ import type { Answer, NamedObject } from '../protocol/traffic.js';
 import { type Kinds, objectOf } from './answer.js';
 import { compareServedTraffic, leavesAnyHost, type TrafficChange } from './compare.js';
 import { routesTitle, ruleName, titleOf } from './impact.js';
+import { isLoop } from './redirect-target.js';
 import { diffOf, type TrafficIndex } from './traffic-index.js';
 
 interface Loss {
@@ -116,7 +117,8 @@ function whyUnrouted(kinds: Kinds, { before, after, isTaken }: TrafficChange): s
 
 function whoFails(before: Answer, { object, rule, backends, failure }: Answer): string {
   const share = backends.some((backend) => backend.failure === undefined) ? 'some of the' : 'the';
-  const effect = failure?.status === undefined ? 'connections will be closed' : `requests will get a ${failure.status}`;
+  const outcome = isLoop(failure) ? 'be redirected in a loop' : `get a ${failure?.status}`;
+  const effect = failure?.status === undefined ? 'connections will be closed' : `requests will ${outcome}`;
   if (refKey(object) === refKey(before.object)) return `${share} ${effect}`;
   return `${share} ${effect}, because of ${rule === undefined ? '' : `${rule} of `}${titleOf(object)}`;
 }

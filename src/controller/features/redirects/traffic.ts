@@ -20,9 +20,13 @@ export function redirectAction({ code, url, onlyRoot, change }: Redirect): Traff
     const location = unquoted.replace(/%%|%\[([^\]]*)\]/g, (all, name?: string) =>
       name ? (VARIABLES[name] ?? all) : '%',
     );
-    return { description: description + location, status: code, path: onlyRoot && '/' };
+    return { description: description + location, status: code, location, path: onlyRoot && '/' };
   }
   const { scheme = '$scheme', hostname = '$host', port, path } = change;
   const rest = path ? ` with ${rewriteTitles(path).join()}` : '$request_uri';
-  return { description: `${description}${scheme}://${hostname}${port ? `:${port}` : ''}${rest}`, status: code };
+  const origin = `${scheme}://${hostname}${port ? `:${port}` : ''}`;
+  // A new prefix is the target of a request for the old one.
+  const target = path && 'value' in path ? path.value || '/' : '$request_uri';
+  const location = `${origin}${change.scheme || port ? '' : ':$server_port'}${target}`;
+  return { description: description + origin + rest, status: code, location };
 }
