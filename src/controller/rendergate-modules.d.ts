@@ -191,6 +191,7 @@ declare module 'rendergate' {
   interface TrafficAction {
     description: string;
     status?: number | undefined;
+    location?: string | undefined;
     scheme?: 'http' | 'https' | undefined;
     hosts?: string[] | undefined;
     path?: string | undefined;
@@ -291,6 +292,8 @@ declare module 'rendergate' {
     readonly isCa: boolean;
     readonly notBefore: number;
     readonly notAfter: number;
+    /** It has no subject alternative name of any type. */
+    readonly lacksAltNames?: true;
     /** Whether the private key in the text belongs to the certificate. Absent if the text has no key. */
     readonly keyMatches?: boolean;
   }

@@ -12,6 +12,8 @@ export interface CertificateInfo {
   readonly notAfter: number;
   /** The DNS names among the subject alternative names, in lower case and each once. Without any, the common names. */
   readonly names: readonly string[];
+  /** It has no subject alternative name of any type. */
+  readonly lacksAltNames?: true;
   /** Whether the private key in the text belongs to the certificate. Absent if the text has no key. */
   readonly keyMatches?: boolean;
 }
@@ -34,7 +36,16 @@ function describe(pem: string): CertificateInfo | undefined {
     const keyType = publicKey.asymmetricKeyType ?? 'unknown';
     const found = dnsNames.length > 0 ? dnsNames : (subject.match(/(?<=^CN=).+/gm) ?? []);
     const names = Object.freeze([...new Set(found.map((name) => name.toLowerCase()))]);
-    const info = { names, keyType, subject, issuer, isCa: ca, notBefore, notAfter };
+    const info = {
+      names,
+      keyType,
+      subject,
+      issuer,
+      isCa: ca,
+      notBefore,
+      notAfter,
+      ...(subjectAltName === '' && { lacksAltNames: true as const }),
+    };
     return Object.freeze(pem.includes('PRIVATE KEY-----') ? { ...info, keyMatches: hasKey(certificate, pem) } : info);
   } catch {
     return undefined;

@@ -163,6 +163,8 @@ describe('a review of an HTTPRoute', () => {
   it.each<[string, object, RegExp]>([
     ['a group', fullPath('/$2'), /replaceFullPath: \$2 is sent as it is written.*path-rewrite/],
     ['a variable', filtered(setting('${remote_addr}')), /set\[0\]\.value: \$\{remote_addr\} is sent.*request-headers/],
+    ["Envoy's variable", filtered(setting('for=%REQ(x-client)%')), /%REQ\(x-client\)% is sent.*request-headers/],
+    ["Envoy's variable that starts like a byte", filtered(setting('%CEL(request.id)%')), /%CEL\(request.id\)% is sent/],
     ['an annotation with a field', route('web', { 'enable-cors': 'true' }), /use a CORS filter/],
     [
       "ingress-nginx's name",

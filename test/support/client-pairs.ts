@@ -34,12 +34,17 @@ interface Leaf {
   readonly usage?: 'clientAuth' | 'serverAuth';
   /** Days from now. */
   readonly ends?: number;
+  /** By default, host names are alternative names too. */
+  readonly hasAltNames?: boolean;
 }
 
 export async function sign(
   ca: Pair,
-  { names = ['kube-apiserver'], usage = 'clientAuth', ends = 1 }: Leaf = {},
+  { names = ['kube-apiserver'], usage = 'clientAuth', ends = 1, hasAltNames = true }: Leaf = {},
 ): Promise<Pair> {
+  const altNames = names
+    .filter((name) => hasAltNames && name.includes('.'))
+    .map((value) => ({ type: 2 as const, value }));
   const made = await generate(
     names.map((value) => ({ name: 'commonName', value })),
     {
@@ -50,6 +55,7 @@ export async function sign(
       extensions: [
         { name: 'basicConstraints', cA: false, critical: true },
         { name: 'extKeyUsage', [usage]: true },
+        ...(altNames.length > 0 ? [{ name: 'subjectAltName' as const, altNames }] : []),
       ],
     },
   );

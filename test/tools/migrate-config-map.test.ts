@@ -117,7 +117,7 @@ it.each([
   ['hide-headers', 'X-A <%= 1 %>', /expected header names/],
   ['ssl-ciphers', 'HIGH\n  daemon', /expected names/],
   ['hide-headers', 'Connection', /expected header names/],
-  ['proxy-next-upstream', 'error timeout', /timeouts are not/],
+  ['proxy-next-upstream', 'error http_429', /other than http_429/],
   ['proxy-request-buffering', 'on', /not buffered/],
   ['allow-snippet-annotations', 'false', /always apply/],
   ['annotation-value-word-blocklist', 'alias', /not supported/],

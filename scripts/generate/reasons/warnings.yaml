@@ -261,6 +261,9 @@ Certificates:
   CertificateIssuerMissing:
     meaning: "`tls.crt` lacks the issuer of its certificate, so clients may reject it."
     fix: Append the intermediate certificate.
+  CertificateWithoutNames:
+    meaning: The certificate has no subject alternative name. curl accepts its common name, but browsers and Go clients do not.
+    fix: Issue it with the host as an alternative name.
   CertificateUnusable:
     meaning: A Secret that is in use has no usable certificate and key.
     fix: Store a matching pair, as PEM, in `tls.crt` and `tls.key`.
@@ -382,7 +385,7 @@ Access rules and limits:
 
 Annotations and fields:
   LiteralVariable:
-    meaning: A filter has text such as `$2` or `$host`. Gateway API has no groups or variables, so it is sent as it is written.
+    meaning: A filter has text such as `$2`, `$host` or Envoy's `%REQ(host)%`. Gateway API has no groups or variables, so it is sent as it is written.
     fix: Use `ReplacePrefixMatch`, or the annotation `path-rewrite`, `request-headers` or `response-headers`.
   UnknownAnnotation:
     meaning: A stored object has an annotation with the prefix `rendergate.dev/` and an unknown name. A new one is denied.
@@ -414,9 +417,6 @@ Annotations and fields:
   ErrorPagesLimited:
     meaning: "`custom-http-errors` does not replace a status that HAProxy itself sends."
     fix: Remove the status from the list, unless the application sends it too.
-  RedirectLoop:
-    meaning: "`permanent-redirect` or `temporal-redirect` leads to a host and path of the same Ingress, so requests loop."
-    fix: Use another host or path. To redirect to HTTPS, use `ssl-redirect`.
   RedirectNotRewritten:
     meaning: Only one of `proxy-redirect-from` and `proxy-redirect-to` is set.
     fix: Set both.
@@ -477,7 +477,7 @@ The controller:
     meaning: An object that rendergate creates, such as a Gateway's Service, could not be applied.
     fix: Remove the cause in the message, such as a quota or a missing permission.
   StatusConflict:
-    meaning: Another client changed the object's status, and rendergate restored it.
+    meaning: Another client changed the object's status, and rendergate restored it. For the next minute, rendergate restores only fields that nobody has set.
     fix: Check that no second controller serves the same class.
   ConfigRejected:
     meaning: A changed configuration file was rejected.

@@ -42,6 +42,8 @@ export interface Upstream {
   options: SafeText;
   /** Set if the servers speak HTTP/2. */
   http2Scheme?: Scheme | undefined;
+  /** WebSockets reach these HTTP/2 servers over HTTP/1.1. */
+  hasHttp1WebSockets?: true | undefined;
   /** The name that a BackendTLSPolicy verifies. */
   verifiedName?: string;
   /** The Service's cluster IP and port. It takes the requests while all servers are ejected. */

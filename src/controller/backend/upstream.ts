@@ -35,6 +35,11 @@ export function protocolOf(instance: Instance, target: Target): Protocol {
   return protocolFor(appProtocolOf(instance, target)) ?? 'http';
 }
 
+/** Such a port usually takes HTTP/1.1 too, and WebSockets only that way. `http2` and `grpc` promise only HTTP/2. */
+export function isH2cPort(instance: Instance, target: Target): boolean {
+  return /^(kubernetes\.io\/)?h2c$/i.test(appProtocolOf(instance, target) ?? '');
+}
+
 export function usesTls(protocol: Protocol): boolean {
   return protocol === 'https' || protocol === 'h2-tls';
 }

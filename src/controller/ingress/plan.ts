@@ -32,7 +32,6 @@ import { reportNewRules } from './new-defaults.js';
 import { claimMarker, hasExactEntry } from './paths/marked-sites.js';
 import { publishMoves } from './paths/moves.js';
 import { defaultHosts } from './paths/route-patterns.js';
-import { warnAboutRedirectLoop } from './redirect-loops.js';
 import { readRules } from './rules.js';
 import { publishServerSnippet } from './snippets/server-snippets.js';
 import { publishBalancing } from './backends/shared-balancing.js';
@@ -57,7 +56,6 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   reportIngressOwners(instance, settings, requested);
   if (settings.canary) return publishCanary(instance, settings, requested, rank);
   checkPathsFit(instance, settings, requested);
-  warnAboutRedirectLoop(annotated, settings, requested);
   const rules = withImplicitDefault(instance, settings, permittedRules(instance, settings, requested));
   const { challenges = [], hosts } = rules;
   const namedHosts = hosts.map(({ host }) => host).filter((host) => host !== '*');
@@ -104,6 +102,10 @@ export function publishIngress(instance: IngressInstance & Metered): void {
     shared.publish('private-namespace', instance.renderSubject.namespace, instance.renderSubject.namespace);
   }
   if (settings.nginx) plan.nginx = true;
+  if (settings.proxyNextUpstream?.isAnyMethod) {
+    plan.repeatsAnyMethod = true;
+    shared.publish('repeats-any-method', 'any', true);
+  }
   if (settings.affinity) plan.sessionCookie = cookieIdentity(instance, settings, '').name;
   publishPlainHosts(instance, plan);
   publishBalancing(instance, settings, plan);

@@ -38,6 +38,8 @@ export type IngressPlan = {
   restricted?: true;
   /** It asks for a password or a login, and no annotation decides about a redirect to HTTPS. */
   hasLogin?: true;
+  /** `proxy-next-upstream` has `non_idempotent`. */
+  repeatsAnyMethod?: true;
   /** The name of its affinity cookie. */
   sessionCookie?: string;
   /** The Service of `default-backend`, or else of its error pages. */

@@ -12,6 +12,9 @@ const WORKING_FORMS: Record<string, string> = {
   ResponseHeaderModifier: `for variables, use ${PREFIX}response-headers`,
 };
 
+/** Such as %REQ(host)% or %DOWNSTREAM_REMOTE_ADDRESS%. In percent-encoded text, the second character is a digit or up to F. */
+const ENVOY_VARIABLE = /%(?![\dA-F]{2}(?![A-Z_][A-Z_(]))[A-Z][A-Z_\d]{2,63}(?:\([^()]{0,200}\))?(?::\d{1,5})?%/;
+
 /** @param field The field that has the settings of the filter. */
 export function warnAboutVariables(instance: Instance, type: string, settings: object, field: string): void {
   const fix = WORKING_FORMS[type];
@@ -35,5 +38,5 @@ function textsOf({ path, set, add }: UrlModifier & HeaderModifier): [place: stri
 function referenceIn(value: string, isPath: boolean): string | undefined {
   const group = (isPath ? /[$\\][1-9]|\$\{[1-9]\}/ : /(?<=\/)\$[1-9]/).exec(value)?.[0];
   const variable = [...value.matchAll(/\$\{?(\w{1,64})\}?/g)].find(([, name = '']) => isVariable(name))?.[0];
-  return group ?? variable;
+  return group ?? variable ?? ENVOY_VARIABLE.exec(value)?.[0];
 }

@@ -13,6 +13,7 @@ interface CommonProfile {
   refusesTrace?: true | undefined;
   https?: Https | undefined;
   http2Scheme?: Scheme | undefined;
+  hasHttp1WebSockets?: true | undefined;
   /** The status of every response. */
   status?: 403 | 500 | undefined;
   isGrpc?: true | undefined;
@@ -37,6 +38,8 @@ export const PRELOADED_PROFILES: Record<string, CommonProfile> = {
   'profile-h2-redirect': { ...REDIRECT, http2Scheme: 'http' },
   'profile-h2-hsts': { ...HSTS, http2Scheme: 'http' },
   'profile-h2-redirect-hsts': { ...REDIRECT_HSTS, http2Scheme: 'http' },
+  'profile-h2-ws': { http2Scheme: 'http', hasHttp1WebSockets: true },
+  'profile-h2-ws-redirect': { ...REDIRECT, http2Scheme: 'http', hasHttp1WebSockets: true },
   'profile-h2-tls': { http2Scheme: 'https' },
   'profile-h2-tls-redirect': { ...REDIRECT, http2Scheme: 'https' },
   'profile-acme': { https: { acmeOnly: true } },
@@ -64,7 +67,7 @@ export function preloadedProfileOf({ policy, upstream, parents }: Backend): stri
   const { headerNames, proxyHeaders, refusesTrace, https, http2Scheme, blocked, isGrpc, isUnrouted, ...others } =
     policy;
   // The preloaded profiles that forward requests have no access rule, so they have the refusal of requiredProtection.
-  const { timeouts = {}, clientCertificates, ...rest } = { ...others, unprotected: undefined };
+  const { timeouts = {}, clientCertificates, hasHttp1WebSockets, ...rest } = { ...others, unprotected: undefined };
   const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
   if (clientCertificates || Object.values(timeouts).some(isSet) || Object.values(rest).some(isSet)) return undefined;
   const status = blocked ? 403 : upstream || isUnrouted ? undefined : 500;
@@ -74,6 +77,7 @@ export function preloadedProfileOf({ policy, upstream, parents }: Backend): stri
       one.isGrpc === isGrpc &&
       one.isUnrouted === isUnrouted &&
       one.http2Scheme === http2Scheme &&
+      one.hasHttp1WebSockets === hasHttp1WebSockets &&
       one.headerNames === headerNames &&
       one.proxyHeaders === proxyHeaders &&
       one.refusesTrace === refusesTrace &&

@@ -38,7 +38,13 @@ export interface Snippets extends FeatureSnippets {
   'limit-routes': undefined;
   'login-routes': undefined;
 
-  'frontend-headers': { port: LogFormat; scheme?: LogFormat; keepsOriginals?: boolean; verifiesClients?: boolean };
+  'frontend-headers': {
+    port: LogFormat;
+    scheme?: LogFormat;
+    keepsOriginals?: boolean;
+    verifiesClients?: boolean;
+    decidesRetries?: boolean;
+  };
   'frontend-client-address': undefined;
   'frontend-passthrough': { terminates: boolean };
   'frontend-status-port': undefined;

@@ -6,7 +6,7 @@ import type { Settings } from '../annotations/table.js';
 import { routeUpstream, targetOf } from '../backend-tls/upstream.js';
 import type { Backend, LogFormat, Policy, ServiceRef, Target } from '../backend/model.js';
 import type { ServerBudget } from '../backend/server-budget.js';
-import { protocolOf } from '../backend/upstream.js';
+import { isH2cPort, protocolOf } from '../backend/upstream.js';
 import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, silenced } from '../common/instance.js';
 import type { Filters } from '../features/filter.js';
@@ -120,9 +120,9 @@ function backendsOf(
     const upstream = routeUpstream(instance, service, budget, protocol, identity, settings);
     const forwarding = forwardingOf(instance, name, targetOf(service), settings, filters);
     const isHttp2OverTls = protocol === 'h2-tls' || (protocol === 'h2' && service.tls !== undefined);
-    const backend = { name, policy: addToPolicy(policy, forwarding), upstream };
-    if (!isHttp2OverTls || isGrpcRoute(instance.renderSubject)) return backend;
-    return { name, policy: { ...backend.policy, closesUpgrades: true }, upstream: withHttp1WebSockets(upstream) };
+    if ((isHttp2OverTls || isH2cPort(instance, targetOf(service))) && !isGrpcRoute(instance.renderSubject))
+      withHttp1WebSockets(upstream);
+    return { name, policy: addToPolicy(policy, forwarding), upstream };
   });
   const resolve = (named: ServiceRef): ServiceRef | undefined =>
     resolveBackendRef(instance, named, '', []) ?? (isResolved ? named : undefined);

@@ -46,6 +46,12 @@ export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>
     const message = 'data["tls.crt"] lacks the issuer of its certificate, so clients may reject it; append the issuer';
     warn(instance, 'CertificateIssuerMissing', message, SAME_IN_NGINX);
   }
+  // A default certificate is often a placeholder that nobody verifies.
+  if (leaf?.lacksAltNames && !isDefault) {
+    const message =
+      'the certificate has no subject alternative name, so browsers and Go clients refuse it; issue it with one';
+    warn(instance, 'CertificateWithoutNames', message, SAME_IN_NGINX);
+  }
   if (leaf) warnOutsideValidity(instance, 'the certificate', leaf, { metric: true });
 }
 

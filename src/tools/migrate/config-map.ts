@@ -13,7 +13,7 @@ const WORD = /^[!-~]+$/;
 const TLS_VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
 const RESPONSE_REWRITES = ['proxy-redirect-from', 'proxy-redirect-to', 'proxy-cookie-domain', 'proxy-cookie-path'];
 const WHOLE_LIST = 'applications get the whole X-Forwarded-For, whose first entries a client can choose';
-const RETRIES = 'failed connections and empty responses are retried 3 times, and timeouts are not';
+const RETRY_CONDITIONS = /^(\s*(error|timeout|invalid_header|http_(40[34]|50[0234])|non_idempotent|off)\b)+$/;
 
 const asAnnotation: Translation = ({ key, value, values }) => values.setDefaultAnnotation(NGINX_PREFIX + key, value);
 
@@ -112,6 +112,9 @@ const KEYS: Readonly<Record<string, Translation>> = {
   'proxy-connect-timeout': when(...SECONDS, asAnnotation),
   'proxy-read-timeout': when(...SECONDS, asAnnotation),
   'proxy-send-timeout': when(...SECONDS, asAnnotation),
+  'proxy-next-upstream': when(RETRY_CONDITIONS, 'conditions other than http_429', asAnnotation),
+  'proxy-next-upstream-tries': when(/^\d{1,6}$/, 'a whole number', asAnnotation),
+  'proxy-next-upstream-timeout': when(/^\d{1,6}$/, 'a whole number', asAnnotation),
   'ssl-redirect': ifChanged(true, asBooleanAnnotation),
   'force-ssl-redirect': ifChanged(false, asBooleanAnnotation),
   'whitelist-source-range': sourceRange,
@@ -162,9 +165,6 @@ const KEYS: Readonly<Record<string, Translation>> = {
   'limit-rate': onlyValue('0', 'bandwidth is not limited'),
   'no-auth-locations': onlyValue('/.well-known/acme-challenge', 'give these paths an Ingress without the rule'),
   'no-tls-redirect-locations': onlyValue('/.well-known/acme-challenge', 'give these paths an Ingress of their own'),
-  'proxy-next-upstream': onlyValue('error', RETRIES),
-  'proxy-next-upstream-tries': onlyValue('4', RETRIES),
-  'proxy-next-upstream-timeout': onlyValue('0', RETRIES),
   'proxy-stream-next-upstream': onlyValue('true', 'failed connections are always retried'),
   'proxy-request-buffering': onlyValue('off', NOT_BUFFERED),
   'proxy-buffering': onlyValue('off', 'responses are not buffered, so a slow client keeps the application busy'),

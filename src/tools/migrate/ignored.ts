@@ -22,18 +22,10 @@ const UNKNOWN: Ignored = { isNoticeable: never, effect: 'ingress-nginx has no su
 const IGNORED: readonly (readonly [RegExp, Ignored])[] = [
   [/^proxy-(buffering|buffers-number|busy-buffers-size|max-temp-file-size)$|^client-body-buffer-size$/, TUNING],
   [/^(auth-(cache|keepalive).*|http2-push-preload|ssl-prefer-server-ciphers)$/, TUNING],
-  [/^proxy-next-upstream-(timeout|tries)$/, { isNoticeable: never, effect: 'a failed connection is retried 3 times' }],
   [/^(enable-rewrite-log|open(tracing|telemetry)-.*|modsecurity-transaction-id)$/, LOGGING],
   [/^enable-open(tracing|telemetry)$/, { isNoticeable: isTrue, effect: 'the proxy starts no traces' }],
   [/^proxy-request-buffering$/, { isNoticeable: never, effect: NOT_BUFFERED }],
   [/^proxy-http-version$/, { isNoticeable: (value) => value === '1.0', effect: 'requests are sent with HTTP/1.1' }],
-  [
-    /^proxy-next-upstream$/,
-    {
-      isNoticeable: (value) => /http_\d|non_idempotent|off/.test(value),
-      effect: 'only failed connections and empty responses are retried',
-    },
-  ],
   [
     /^connection-proxy-header$/,
     {

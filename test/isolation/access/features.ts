@@ -54,7 +54,7 @@ const EXAMPLES = `
   session-cookie-expires session-cookie-max-age session-cookie-name session-cookie-path session-cookie-samesite
   session-cookie-secure ssl-passthrough temporal-redirect-code timeout-server upstream-hash-by upstream-vhost
   use-forwarded-host use-regex x-forwarded-prefix endpoint-max-connections health-check-host health-check-interval health-check-path
-  slow-start satisfy`;
+  slow-start satisfy proxy-next-upstream-tries proxy-next-upstream-timeout`;
 
 const SCRIPTS = String.raw`\.php$`;
 const DENIAL = `location ${SECRET_PATH} { deny all; } location ~* ${SCRIPTS} { deny all; }`;
@@ -107,6 +107,7 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
     return random.pick(has(route, 'proxy-ssl-secret') ? usable.filter((one) => values.indexOf(one) < 2) : usable);
   },
   'prefer-routes': () => 'true',
+  'proxy-next-upstream': ({ random }) => random.pick(['error timeout http_503', 'error http_502 non_idempotent']),
   'proxy-ssl-secret': () => 'upstream',
   'proxy-ssl-name': () => UPSTREAM_NAME,
   'enable-global-auth': () => 'false',

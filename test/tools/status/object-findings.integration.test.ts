@@ -143,6 +143,13 @@ const [direct, indirect] = await Promise.all(
   [root, intermediate].map((ca) => sign(ca, { names: ['shop.test'], ends: 90 })),
 );
 
+it('warns of a certificate that has its host only as the common name', async () => {
+  const { cert, key } = await sign(root, { names: ['shop.test'], ends: 90, hasAltNames: false });
+  const tls = secret('shop/tls', { 'tls.crt': cert, 'tls.key': key }, 'kubernetes.io/tls');
+  const warnings = [{ subject: 'Secret shop/tls', type: 'CertificateWithoutNames' }];
+  expect(await statusWith([site(TLS), tls])).toMatchObject({ problems: [], warnings });
+});
+
 describe('a chain', () => {
   // Authority information access, with the URL http://a/ for the issuer.
   const extensions = { '2b06010505070101': '3017301506082b060105050730028609687474703a2f2f612f' };

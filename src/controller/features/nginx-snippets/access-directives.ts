@@ -2,6 +2,7 @@
 import { quote } from '../../common/fields.js';
 import { sampleOf } from '../../values/variables.js';
 import type { AuthVariable } from '../external-auth/model.js';
+import type { AddressRule } from '../source-ranges/feature.js';
 import { emptyBlock, type IfStep } from './model.js';
 import { OWN_VARIABLE, ownVariable, parseCondition, type SnippetContext } from './step-directives.js';
 
@@ -9,8 +10,8 @@ import { OWN_VARIABLE, ownVariable, parseCondition, type SnippetContext } from '
 const METHOD = /^(GET|HEAD|POST|PUT|DELETE|MKCOL|COPY|MOVE|OPTIONS|PROPFIND|PROPPATCH|LOCK|UNLOCK|PATCH)$/;
 const MAX_AUTH_VARIABLES = 16;
 
-/** `limit_except METHOD... { deny all; }`, as the `if` that has the same effect. */
-export function methodLimit(args: string[], at: SnippetContext): IfStep {
+/** `limit_except METHOD... { RULES }`, as the `if` that has the same effect. */
+export function methodLimit(args: string[], rules: AddressRule[], at: SnippetContext): IfStep {
   const allowed = new Set(args.map((method) => method.toUpperCase()));
   if (allowed.size === 0) at.reject('limit_except needs at least one method', { fix: 'correct the syntax' });
   for (const method of allowed) {
@@ -18,7 +19,9 @@ export function methodLimit(args: string[], at: SnippetContext): IfStep {
   }
   if (allowed.has('GET')) allowed.add('HEAD');
   const test = parseCondition(['($request_method', '!~', `^(${[...allowed].join('|')})$)`], at);
-  return { type: 'if', test, block: { ...emptyBlock(), reply: { status: 403 } }, isMethodLimit: true };
+  const step: IfStep = { type: 'if', test, block: { ...emptyBlock(), reply: { status: 403 } }, isMethodLimit: true };
+  const [first] = rules;
+  return first && !first.allows && !first.network ? step : { ...step, clients: rules };
 }
 
 /** A directive can read such a variable before the line that sets it. */

@@ -179,11 +179,15 @@ function readSnippet(value: string, context: SnippetContext): Snippet {
       const hasGroups = !test.isNegated && args.some((arg) => /^~\*?$/.test(arg));
       addStep(snippet, { type: 'if', test, block: readBlock(name, at, hasGroups ? test : undefined) });
     } else if (!at.isServer && name === 'limit_except' && statement.end === '{') {
-      const rule = next();
-      if (rule?.words.join(' ') !== 'deny all' || rule.end !== ';' || next()?.end !== '}')
-        at.reject('limit_except can only contain "deny all;"');
+      const rules: AddressRule[] = [];
+      for (let rule = next(); rule?.end !== '}'; rule = next()) {
+        const [verb, ...network] = rule?.end === ';' ? rule.words : [];
+        if ((verb !== 'allow' && verb !== 'deny') || network.length !== 1)
+          at.reject('limit_except can only contain allow and deny');
+        rules.push(addressRule(verb === 'allow', network, at));
+      }
       // NGINX applies the limit before it runs any other step.
-      snippet.steps.unshift(methodLimit(args, at));
+      snippet.steps.unshift(methodLimit(args, rules, at));
     } else if (!at.isServer && name === 'auth_request_set' && args.length === 2 && statement.end === ';') {
       snippet.authVariables ??= [];
       snippet.authVariables.push(authVariable(args, snippet.authVariables, at));

@@ -56,6 +56,8 @@ export interface IfStep {
   block: Block;
   /** It stands for `limit_except`. */
   isMethodLimit?: true;
+  /** It holds only for the clients that these rules deny. The first match decides. */
+  clients?: AddressRule[];
 }
 
 export type Step = IfStep | { type: 'set'; name: string; value: Text } | RewriteStep;
@@ -114,6 +116,7 @@ declare module '../../backend/model.js' {
       subject: LogFormat;
       test: Test;
       decidesAccess: AccessEffect;
+      clients: AddressRule[] | undefined;
     };
     'backend-snippet-rewrite': { step: RewriteStep; target: LogFormat; routes: RouteChoice[] };
   }

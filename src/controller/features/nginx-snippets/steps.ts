@@ -72,7 +72,14 @@ export function stepEntries(block: Block, context: StepContext): Entry[] {
     const condition = text`${isSet('runs')} { var(${flag}) -m found }`;
     const test: Rule = {
       snippet: 'backend-snippet-test',
-      args: { flag, guard, subject: subjectOf(step.test), test: step.test, decidesAccess: decidesAccess(step) },
+      args: {
+        flag,
+        guard,
+        subject: subjectOf(step.test),
+        test: step.test,
+        decidesAccess: decidesAccess(step),
+        clients: step.type === 'if' ? step.clients : undefined,
+      },
     };
     if (step.type === 'if') {
       const { steps, reply } = step.block;

@@ -2,6 +2,8 @@ import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { millisecondsOf, parseTimeout, parseTimeoutSeconds, timeoutRefusal } from '../../values/durations.js';
 import type { MigratedIngress } from '../../values/migration.js';
 import { NGINX_PREFIX } from '../../values/prefixes.js';
+import { MAX_RETRIES, type Retries } from './model.js';
+import { parseNextUpstream, parseRetryLimit, retriesOf } from './next-upstream.js';
 
 const SECONDS = 'a positive whole number of seconds';
 const DURATION = 'a whole number with the unit us, ms, s, m, h or d, or several of them as in 1m30s';
@@ -65,9 +67,52 @@ export const ANNOTATIONS = {
       isNoticeable: (_value, ingress) => changesByUnit(ingress, 'send') || waitsLongerForResponse(ingress),
     },
   },
+  proxyNextUpstream: {
+    name: 'proxy-next-upstream',
+    isNginxOnly: true,
+    parse: parseNextUpstream,
+    expected:
+      'off, or some of error, timeout, invalid_header, http_403, http_404, http_429, http_500, http_502, http_503, http_504 and non_idempotent',
+    description: 'Sets [which failures are retried](backends.md#retries-of-an-ingress).',
+    example: 'error timeout http_503',
+    nginx: {
+      names: ['proxy-next-upstream'],
+      difference:
+        'PUT and DELETE are repeated only with `non_idempotent`. `http_429` is ignored. A failed connection is retried ' +
+        'unless the value is `off`. A body is sent again only if it has a length and fits in a buffer.',
+      isNoticeable: (value) => /http_\d|non_idempotent/i.test(value),
+    },
+  },
+  proxyNextUpstreamTries: {
+    name: 'proxy-next-upstream-tries',
+    isNginxOnly: true,
+    parse: parseRetryLimit,
+    expected: 'a whole number of 0 or more',
+    description:
+      'Limits the attempts for one request, including the first. With `proxy-next-upstream`, the default is 3.',
+    example: '2',
+    nginx: {
+      names: ['proxy-next-upstream-tries'],
+      difference: `There are at most ${MAX_RETRIES + 1} attempts, also with 0.`,
+      isNoticeable: false,
+    },
+  },
+  proxyNextUpstreamTimeout: {
+    name: 'proxy-next-upstream-timeout',
+    isNginxOnly: true,
+    parse: parseRetryLimit,
+    expected: 'a whole number of seconds, or 0 for no limit',
+    description: 'Limits the time in which `proxy-next-upstream` repeats a request that timed out.',
+    example: '30',
+    nginx: {
+      names: ['proxy-next-upstream-timeout'],
+      difference: 'It limits the number of attempts to those that would start in that time if each timed out.',
+      isNoticeable: false,
+    },
+  },
 } satisfies Record<string, Annotation>;
 
-type Settings = SettingsOf<typeof ANNOTATIONS>;
+export type Settings = SettingsOf<typeof ANNOTATIONS>;
 
 const DEFAULT_CONNECT_SECONDS = 5;
 const DEFAULT_READ_SECONDS = 60;
@@ -76,6 +121,12 @@ const DEFAULT_READ_SECONDS = 60;
 export function idleTimeout({ proxyReadTimeout: read, proxySendTimeout: send }: Settings): string | undefined {
   const seconds = send === undefined ? read : Math.max(send, read ?? DEFAULT_READ_SECONDS);
   return seconds === undefined ? undefined : `${seconds}s`;
+}
+
+export function ingressRetries(settings: Settings): Retries | undefined {
+  const { proxyNextUpstream: next, proxyNextUpstreamTries: tries, proxyNextUpstreamTimeout: seconds } = settings;
+  const attemptMs = millisecondsOf(settings.timeoutServer ?? idleTimeout(settings)) ?? 1000 * DEFAULT_READ_SECONDS;
+  return retriesOf(next, tries, seconds, attemptMs / 1000);
 }
 
 function nginxSeconds({ get }: MigratedIngress, direction: 'read' | 'send'): number {

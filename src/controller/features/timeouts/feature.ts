@@ -1,10 +1,11 @@
 import type { Rule } from '../../backend/model.js';
 import type { Feature } from '../feature.js';
-import { ANNOTATIONS } from './annotations.js';
+import { ANNOTATIONS, ingressRetries, type Settings } from './annotations.js';
 
 /** proxy/backends.eta writes `Policy.timeouts` itself, because a blocked backend has them too. */
 export const TIMEOUTS = {
   annotations: ANNOTATIONS,
+  backendPolicy: (settings: Settings) => ({ retries: ingressRetries(settings) }),
   origin: 'timeouts, retry',
   rules({ retries, deadline }) {
     const rules: Rule[] = [];

@@ -6,8 +6,12 @@ export interface Retries {
   /** The attempts after the first one. */
   count: number;
   /** What is retried besides failed connections and empty responses. Without it, the proxy's default applies. */
-  on?: { codes: number[]; timeout: boolean } | undefined;
+  on?: { codes: number[]; timeout: boolean; invalid?: boolean; skipsEmpty?: boolean } | undefined;
+  /** The frontend lets HAProxy repeat requests of every method, not only GET, HEAD and OPTIONS. */
+  isAnyMethod?: boolean;
 }
+
+export const MAX_RETRIES = 5;
 
 /** A request that has not reached a server by then gets a 504 instead of a 503. */
 export interface Deadline {

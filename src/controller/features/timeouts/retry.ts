@@ -5,6 +5,7 @@ import type { HttpRule } from '../../common/gateway-api.js';
 import type { ExtraContext } from '../../common/settings.js';
 import { IGNORED, type Report } from '../filter.js';
 import { MAX_TIMEOUT, readDuration, type RuleTimeouts } from './filter.js';
+import { MAX_RETRIES } from './model.js';
 
 export type RetryFilter = {
   /** The attempts after the first one. */
@@ -21,7 +22,6 @@ const CODES = [401, 403, 404, 408, 425, 500, 501, 502, 503, 504];
 // The CRD allows each code from 400 to 599 once.
 const MAX_CODES = 200;
 const DEFAULT_RETRIES = 3;
-const MAX_RETRIES = 5;
 /** The frontend allows no second attempt for other methods, once the request has been sent. */
 const SAFE_METHODS: readonly unknown[] = ['GET', 'HEAD', 'OPTIONS'];
 

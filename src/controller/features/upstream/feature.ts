@@ -11,28 +11,24 @@ declare module '../../backend/model.js' {
   interface Policy {
     /** Chooses the server by a consistent hash of this value. It takes precedence over `balance`. */
     hashKey?: LogFormat | undefined;
-    /** Otherwise HAProxy would send other requests over the HTTP/1.1 connection of a refused upgrade. */
-    closesUpgrades?: true | undefined;
   }
 }
 
 export const UPSTREAM = {
   annotations: ANNOTATIONS,
   publish: (settings: Settings, instance) => void warnAboutHeaderSize(instance, settings),
-  backendPolicy({ upstreamHashBy, loadBalance, backendProtocol }: Settings, { instance, format }) {
+  backendPolicy({ upstreamHashBy, loadBalance }: Settings, { instance, format }) {
     if (upstreamHashBy && loadBalance)
       warn(instance, 'AnnotationIgnored', 'load-balance is ignored because upstream-hash-by is set', SAME_IN_NGINX);
-    const closesUpgrades = backendProtocol === 'h2-tls' || undefined;
-    return { hashKey: upstreamHashBy && format(upstreamHashBy), closesUpgrades };
+    return { hashKey: upstreamHashBy && format(upstreamHashBy) };
   },
-  origin: 'upstream-hash-by, backend-protocol, appProtocol',
-  rules({ hashKey, closesUpgrades }) {
+  origin: 'upstream-hash-by',
+  rules({ hashKey }) {
     const rules: Rule[] = [];
     if (hashKey) {
       rules.push({ request: text`set-var-fmt(txn.hash_key) key:${hashKey}` });
       rules.push({ lines: text`  balance hash var(txn.hash_key)\n` });
     }
-    if (closesUpgrades) rules.push({ request: text`add-header Connection close if { req.hdr(upgrade) -m found }` });
     return rules;
   },
   isAccessNeutral: true,
@@ -56,10 +52,11 @@ export function chosenServers(
 }
 
 /**
- * Few servers take WebSockets over HTTP/2. The backend needs `closesUpgrades` too.
+ * Few servers take WebSockets over HTTP/2.
  * Changes and returns its argument, because the server budget would not limit a copy.
  */
 export function withHttp1WebSockets(upstream: Upstream): Upstream {
   upstream.options = text`${upstream.options} ws h1`;
+  upstream.hasHttp1WebSockets = true;
   return upstream;
 }

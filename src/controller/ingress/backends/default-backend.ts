@@ -50,6 +50,7 @@ export function upstreamOrDefault(
       target: own.target,
       substitute: other.target,
       http2Scheme: own.http2Scheme,
+      hasHttp1WebSockets: own.hasHttp1WebSockets,
       problem: other.problem && own.problem,
     },
     marker: fallbackMarker(ref.name, other.target, other.servers),

@@ -1,7 +1,7 @@
 import { fail } from 'rendergate';
 import { annotationField, type Settings } from '../../annotations/table.js';
 import type { Target, Upstream } from '../../backend/model.js';
-import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../../backend/upstream.js';
+import { emptyUpstream, isH2cPort, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../../backend/upstream.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import { reportNewDefault } from '../../common/new-defaults.js';
 import { chosenServers, withHttp1WebSockets } from '../../features/upstream/feature.js';
@@ -45,7 +45,10 @@ export function ingressUpstream(instance: Instance, ref: BackendRef, settings: S
         SAME_IN_NGINX,
       );
     }
-    return { ...upstreamOf(instance, target, servers, protocol), ...rest };
+    const plain = { ...upstreamOf(instance, target, servers, protocol), ...rest };
+    return protocol === 'h2' && !settings.backendProtocol && isH2cPort(instance, target)
+      ? withHttp1WebSockets(plain)
+      : plain;
   }
   const files = tlsFilesOf(instance, settings);
   if (!files) return { ...emptyUpstream(target), problem: 'the Secret of proxy-ssl-secret cannot be used' };

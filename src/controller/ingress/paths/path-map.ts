@@ -27,7 +27,8 @@ export interface PathEntry {
 /** The entries that the Ingress has asked for itself, in the order in which they are written. */
 export function ownEntries(instance: Reader, plan: IngressPlan | undefined): PathEntry[] {
   if (!plan) return [];
-  const markers = markedHosts(instance, plan).map((host) => ({ key: markerKey(host), value: '!' }));
+  const repeating = plan.repeatsAnyMethod ? plan.backends.map(({ name }) => `!;${name}`) : [];
+  const markers = [...markedHosts(instance, plan).map(markerKey), ...repeating].map((key) => ({ key, value: '!' }));
   const paths = pathEntries(instance, plan);
   const defaults = defaultEntries(instance, plan).map(({ host, backend, lostTo }) => ({
     key: `=${host}`,
