@@ -94,5 +94,8 @@ script() {
   suite "$1" npm run --silent "$1" -- "${@:2}"
 }
 
+# The most expensive test files, as a pattern. .ci/long runs them, and .ci/run all others.
+long_tests=$(paste --serial --delimiters='|' .ci/long-tests.txt)
+
 # A test or benchmark that lacks a program fails instead of being skipped.
 export RENDERGATE_NO_SKIPS=1

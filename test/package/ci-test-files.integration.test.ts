@@ -22,16 +22,16 @@ function filesOfStep(command: string): string[] {
   return paths.map((path) => relative(PROJECT_ROOT, path));
 }
 
-function filesOf(script: string): string[] {
-  return Object.values(dryRun(script, []).commands).flatMap(filesOfStep);
+function filesOf(script: string, ...names: string[]): string[] {
+  return Object.values(dryRun(script, names).commands).flatMap(filesOfStep);
 }
 
-it('each test file runs once in .ci/run', () => {
+it('each test file runs once, in .ci/run or in .ci/long tests', () => {
   // The tests of `rendergate validate` run the YAML files.
   const patterns = ['*.test.*', '*.spec.*', ':!*.yaml', ':!*.yaml.snap'];
   const inRepository = linesOf('git', ['ls-files', '--cached', '--others', '--exclude-standard', ...patterns]);
   const inRun = filesOf('.ci/run');
 
-  expect(inRun.toSorted()).toEqual(inRepository.sort());
+  expect([...inRun, ...filesOf('.ci/long', 'tests')].sort()).toEqual(inRepository.sort());
   expect(inRun).toContain('test/e2e/upgrade.test.ts');
 });

@@ -25,7 +25,7 @@ describe('.ci/run', () => {
   });
 
   it('runs in the step "rate" what the step "e2e" leaves out', () => {
-    const [leftOut] = captures(full.commands.e2e, /--testPathIgnorePatterns=(\S+)/g);
+    const [leftOut] = captures(full.commands.e2e, /--testPathIgnorePatterns=([^|]+)/g);
     expect(full.commands.rate).toContain(`e2e -- --maxWorkers=1 ${leftOut}`);
   });
 
@@ -56,8 +56,8 @@ describe('.ci/run', () => {
 });
 
 describe('.ci/long', () => {
-  it('lists only existing tests for HAProxy 2.6', () => {
-    const listed = read('.ci/haproxy-2.6-tests.txt').trimEnd().split('\n');
+  it.each(['.ci/haproxy-2.6-tests.txt', '.ci/long-tests.txt'])('has only existing tests in %s', (list) => {
+    const listed = read(list).trimEnd().split('\n');
     expect(listed.filter((path) => !existsSync(join(PROJECT_ROOT, path)))).toEqual([]);
   });
 
