@@ -33,7 +33,8 @@ async function startPod() {
     if (headers[':method'] === 'CONNECT') lastUpgrade = `HTTP/2 ${headers[':path']}`;
     else stream.end('HTTP/2');
   });
-  const [first, second] = [await listen(http1), await listen(http2)];
+  const first = await listen(http1);
+  const second = await listen(http2);
   const forward = (client) =>
     client
       .on('error', () => undefined)

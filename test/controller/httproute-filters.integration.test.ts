@@ -348,6 +348,7 @@ describe('changes', () => {
     for (const object of routesOf(FILTER_RULES)) {
       const looksLikeGroup = JSON.stringify(object).includes('$x\\\\1');
       const warnings = looksLikeGroup ? [expect.stringContaining('is sent as it is written')] : [];
+      if (JSON.stringify(object).includes('"/same"')) warnings.push(expect.stringContaining('requests loop'));
       expect(await cluster.review(object)).toMatchObject({ allowed: true, warnings });
       expect(checker.seen.splice(0).at(-1)?.plan).toMatchObject({ scope: 'change' });
     }

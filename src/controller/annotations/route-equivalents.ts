@@ -22,6 +22,7 @@ const EQUIVALENTS: [RegExp, Equivalent][] = [
   [/^(enable-cors|cors-.*)$/, { use: 'a `CORS` filter' }],
   [/^(affinity(-mode)?|session-cookie-.*)$/, { use: "a rule's `sessionPersistence`" }],
   [/^canary(-weight(-total)?)?$/, { use: 'the `weight` of `backendRefs`' }],
+  [/^proxy-next-upstream/, { use: "a rule's `retry`" }],
   [/^canary-by-/, { use: 'a rule with a header match' }],
   [/^backend-protocol$/, { use: "the Service port's `appProtocol`, a BackendTLSPolicy or a GRPCRoute" }],
   [/^proxy-ssl-/, { use: "a BackendTLSPolicy, and the Gateway's `tls.backend` for a client certificate" }],

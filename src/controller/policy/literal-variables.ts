@@ -12,8 +12,8 @@ const WORKING_FORMS: Record<string, string> = {
   ResponseHeaderModifier: `for variables, use ${PREFIX}response-headers`,
 };
 
-/** Such as %REQ(host)% or %DOWNSTREAM_REMOTE_ADDRESS%. In percent-encoded text, the second character is a digit or up to F. */
-const ENVOY_VARIABLE = /%(?![\dA-F]{2}(?![A-Z_][A-Z_(]))[A-Z][A-Z_\d]{2,63}(?:\([^()]{0,200}\))?(?::\d{1,5})?%/;
+/** Such as %REQ(host)% or %DOWNSTREAM_REMOTE_ADDRESS%. Percent-encoded text, such as %C3%A9, does not match. */
+const ENVOY_VARIABLE = /%(?![A-F]\d|[A-F]{2}(?![A-Z_][A-Z_(]))[A-Z][A-Z_\d]{2,63}(?:\([^()]{0,200}\))?(?::\d{1,5})?%/;
 
 /** @param field The field that has the settings of the filter. */
 export function warnAboutVariables(instance: Instance, type: string, settings: object, field: string): void {

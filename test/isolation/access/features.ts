@@ -125,7 +125,7 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
       allow: `allow ${FORGED_ADDRESS}; allow ${client}; deny all;`,
       if: `set $known 0; if ($remote_addr = ${client}) { set $known 1; } if ($known != 1) { return 403; }
 if ($http_x_internal) { return 403; }
-limit_except GET POST OPTIONS { deny all; }`,
+limit_except GET POST OPTIONS { allow ${FORGED_ADDRESS}; deny all; }`,
       rewrite: `rewrite ^${detour(route)}(/.*) $1 last;`,
     };
     // No answer has X-Role, so a client's copy would have nothing to compete with.

@@ -62,6 +62,7 @@ it.each([
   ['a route that another namespace takes', [site(), older('rival')], 'RouteTaken'],
   ['one misspelled parent of two', [route({ name: 'edge' }, { name: 'egde' })], 'GatewayMissing'],
   ['a missing Service in auth-url', [site({}, { 'auth-url': 'http://absent.shop.svc/' })], 'AuthServiceMissing'],
+  ['a redirect to itself', [site({}, { 'permanent-redirect': 'https://shop.test/new' })], 'failing'],
   ['a missing Service', [site({ rules: [rule('shop.test', ['Prefix', '/', 'absent'])] })], 'failing'],
 ])('has one problem for %s', async (_, objects, type) => {
   expect((await statusWith(objects)).problems).toMatchObject([{ subject: expect.stringMatching(/shop\/site/), type }]);
