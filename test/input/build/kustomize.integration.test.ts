@@ -154,9 +154,12 @@ const component = (fields) => ({ apiVersion: 'kustomize.config.k8s.io/v1alpha1',
     { patchesStrategicMerge: ['kind: Secret\nstringData: { a: hunter2 }'] },
     { resources: ['https://user:hunter2@127.0.0.1:1/a.yaml?token=hunter2'] },
   ])('keeps secrets out of the message for %j', (fields) => {
-    const { warnings } = read(`${checkout({ ...base, 'prod/kustomization.yaml': overlay(fields) })}/prod`, '-f');
-    expect(warnings.join()).toContain('was not built');
-    expect(warnings.join()).not.toContain('hunter2');
+    const { warnings, skipped } = read(
+      `${checkout({ ...base, 'prod/kustomization.yaml': overlay(fields) })}/prod`,
+      '-f',
+    );
+    expect(JSON.stringify(skipped)).toContain('not evaluated');
+    expect(JSON.stringify([warnings, skipped])).not.toContain('hunter2');
   });
 
   it('reviews a base without a conflict with its own overlay', async () => {

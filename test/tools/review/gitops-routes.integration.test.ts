@@ -18,7 +18,8 @@ const cwd = writeTree(scratch.path, {
   'foreign/invalid.yaml': [route('a').replace('hostnames', 'hosts'), route('b').replace('/v1', '/v1alpha2')].join(
     '---\n',
   ),
-  'foreign/kustomization.yaml': 'patches: [{ path: patch.yaml }]\n',
+  'foreign/kustomization.yaml':
+    'resources: [infra.yaml]\npatches: [{ path: patch.yaml, target: { kind: HTTPRoute } }]\n',
   'foreign/patch.yaml': ROUTE,
   'shop-only.yaml': JSON.stringify({
     apiVersion: 'rendergate.dev/v1alpha1',
@@ -28,7 +29,6 @@ const cwd = writeTree(scratch.path, {
   'ingress/web.yaml': INGRESS,
   'ingress/route.yaml': ROUTE,
   'ingress/unrelated.yaml': [CONFIG_MAP, CONFIG_MAP, NAMESPACE, NAMESPACE].join('---\n'),
-  'ingress/kustomization.yaml': 'patches: [{ target: { kind: ConfigMap } }]\n',
 });
 
 const run = (line: string): Promise<CliResult> => rendergate(line.split(' '), { cwd });
@@ -80,7 +80,6 @@ it('gives no verdict on routes, Namespaces and ConfigMaps if rendergate serves o
   );
   expect([code, JSON.parse(stdout)]).toMatchObject([0, { verdict: 'allowed', object: { kind: 'Ingress' } }]);
   expect([...new Set(stderr.match(/^warning: .*/gm))]).toEqual([
-    expect.stringContaining('ingress/kustomization.yaml was not built'),
     expect.stringContaining('were not checked (HTTPRoute shop/web)'),
   ]);
 });

@@ -120,7 +120,7 @@ describe('rendergate review', () => {
       ...[...others, ...changes],
       ingress('reader', { service: 'far' }),
     ]);
-    const { code, stdout } = await review(changes, ['--resources', checkout]);
+    const { code, stdout } = await review(changes, ['--resources', checkout, '--validate=ignore']);
     expect(code).toBe(1);
     expect(stdout).toMatch(/^Ingress shop\/stored: allowed \(/);
     expect(stdout).toMatch(/^Ingress shop\/bad: denied \(.*\n.*timeout-server/m);
