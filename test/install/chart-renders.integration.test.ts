@@ -51,7 +51,7 @@ function valuesOf(choices: readonly Choice[]): unknown {
 
 async function generated(choices: readonly Choice[], size: number, count: number): Promise<unknown[]> {
   const subsets = fc.shuffledSubarray([...choices], { minLength: size, maxLength: size });
-  return (await fc.sample(subsets, count)).map(valuesOf);
+  return (await fc.sample(subsets, { numRuns: count })).map(valuesOf);
 }
 
 const SETTINGS = choicesOf(shippedSettings(), ['extraContext']);
@@ -69,7 +69,7 @@ const misspelled = fc
     edits.reduce((text, [at, removed, added]) => [...text].toSpliced(at % text.length, removed, added).join(''), name),
   )
   .filter((key) => key !== '' && !(key in shippedSettings().properties));
-const MISSPELLED = (await fc.sample(misspelled, 16)).map((key) => ({ extraContext: { [key]: true } }));
+const MISSPELLED = (await fc.sample(misspelled, { numRuns: 16 })).map((key) => ({ extraContext: { [key]: true } }));
 const snippet = (template: string) => ({ snippets: { 'extra-frontend': { template } } });
 const OWN_KEYS = [
   { extraContext: { tracking: 'on' }, config: snippet('# <%= extraContext.tracking %>') },
