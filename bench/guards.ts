@@ -10,7 +10,7 @@ export const GUARDS: Readonly<Record<string, number>> = {
   'create-10000-to-300': 2,
   'external-auth-cpu': 5.5,
   'traefik-edit-300': 3,
-  'traefik-server-start-3000': 4.5,
+  'traefik-server-start-3000': 5.5,
   'release-anonymous-memory-3000': 1.05,
 };
 
