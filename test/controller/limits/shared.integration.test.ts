@@ -106,7 +106,8 @@ describe('rate limits of three proxies', () => {
     const proxy = fleet.at(0);
     const frozen = fleet.at(1);
     frozen.signal('SIGSTOP');
-    const clients = range(100).map(() => connect(proxy.site.ports.http, '127.0.0.1'));
+    // About a quarter of the keys belong to the frozen proxy, and each thread must get eight of those.
+    const clients = range(400).map(() => connect(proxy.site.ports.http, '127.0.0.1'));
     try {
       for (const [user, client] of clients.entries())
         client.write(`GET / HTTP/1.1\r\nHost: busy.test\r\nX-Api-Key: gone-${user}\r\n\r\n`);
