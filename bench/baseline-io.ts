@@ -73,6 +73,10 @@ export class BaselineIo implements TemplateIo {
     if (!keys.has(key)) keys.set(key, text.endsWith('\n') || text === '' ? text : `${text}\n`);
   }
 
+  partition(): void {
+    // The baseline's workloads have one class, so each group is one part.
+  }
+
   select(group: string, cell: string, key: string): unknown {
     return this.groups.get(group)?.publications.get(cell)?.get(key)?.value;
   }

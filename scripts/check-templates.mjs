@@ -17,7 +17,7 @@ function declarations({ sources = [], snippet }) {
   return [
     `declare const { renderSubject, resources, shared, extraContext }: ${instance}.Instance;`,
     `declare const controller: ${instance}.ControllerResources, item: ${item || 'never'};`,
-    `declare const args: ${snippet ? `${snippets}['${snippet}']` : 'never'};`,
+    `declare const args: ${snippet ? `${snippets}['${snippet}']` : item ? 'never' : '{ key?: string }'};`,
     'declare const count: typeof shared.count, values: typeof shared.selectValues;',
     `declare function snippet<N extends keyof ${snippets}>(`,
     `name: N, ...args: ${snippets}[N] extends undefined ? [undefined?, { separator: SafeText }?] : [${snippets}[N]]): SafeText;`,

@@ -48,6 +48,10 @@ ingressClass:
   # false`.
   compatibility: ""
 
+# Ingress classes with an address of their own (docs/reference/ingress-classes.md), by name, such as `{ internal:
+# { service: { type: ClusterIP } } }`.
+extraIngressClasses: {}
+
 gatewayAPI:
   # Serves Gateway API (docs/guides/gateway-api.md) once the cluster has its CRDs. `false` also removes its RBAC
   # rules and Services.

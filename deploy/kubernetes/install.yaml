@@ -509,6 +509,9 @@ spec:
                         maximum: 268435456
                         type: integer
                         nullable: true
+                      repeatFor:
+                        type: string
+                        nullable: true
                       whenAnySetting:
                         type: array
                         items:

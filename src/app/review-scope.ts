@@ -4,6 +4,7 @@ import type { ReviewScope } from '../cluster/webhook/webhook-registration.js';
 import { appliedResources } from '../config/resources/controller-resources.js';
 import { isSameKind } from '../config/resources/ownership.js';
 import type { RenderConfig, TemplateSource } from '../config/render-config.js';
+import { controllersOf } from '../config/shipped-contract.js';
 import { webhookMatches } from '../install/webhook-rules.js';
 import { parsePath } from '../store/json-path.js';
 import { storesRead } from '../template/store-reads.js';
@@ -28,7 +29,8 @@ export function familiesOf(config: RenderConfig): Family[] {
     .filter(({ ownership }) => ownership.by === 'controller')
     .map((classes) => {
       const members = owned.filter(({ ownership }) => ownership.family === classes.alias);
-      return { controller, classes, members, canBypass: members.every((member) => followsOwnership(member, config)) };
+      const controllers = controllersOf(classes.kind, config.extraContext);
+      return { controllers, classes, members, canBypass: members.every((member) => followsOwnership(member, config)) };
     });
 }
 

@@ -71,8 +71,8 @@ function templatesOf({ modules = [], snippets, components, outputs }: RenderConf
     ...components.flatMap(({ name, bindings }) =>
       bindings === undefined ? [] : [{ path: ['components', name, 'bindings'], template: bindings }],
     ),
-    ...outputs.flatMap(({ name, content }) =>
-      content.from === 'template' ? [{ path: ['outputs', name], template: content.template }] : [],
+    ...outputs.flatMap(({ name, key, content }) =>
+      content.from === 'template' && key === undefined ? [{ path: ['outputs', name], template: content.template }] : [],
     ),
   ];
 }

@@ -56,6 +56,8 @@ declare module 'rendergate' {
     ): void;
     /** Line or lines of the component's group that are written once for each key, in the order of cell and key. */
     unique(cell: string, key: string, text: SafeText): void;
+    /** Puts the text or the unique lines of this instance into a part of its group, which `group(NAME, PARTITION)` mounts. */
+    partition(name: string | undefined): void;
     /** The winner's value, or undefined. The group has to be named in `consumes` or `optionalConsumes`. */
     select(group: string, cell: string, key: string): any;
     /** All winners' values, in the order of their keys. */
@@ -149,6 +151,7 @@ declare module 'rendergate' {
     isShadowed?: boolean | undefined;
     isUnrouted?: boolean | undefined;
     skipsReservedHosts?: boolean | undefined;
+    isInternal?: boolean | undefined;
   }
 
   interface TrafficBackend {

@@ -194,8 +194,8 @@ declare const settings: {
 
 // ---- outputs
 
-/** The text of all components of the group. */
-declare function group(name: string): SafeText;
+/** The text of all components of the group, or of one partition of it. */
+declare function group(name: string, partition?: string): SafeText;
 /** Winners' values of a cell, in the order of their keys. */
 declare function values(group: string, cell: string): readonly any[];
 declare function count(group: string, cell: string): number;
@@ -209,5 +209,5 @@ declare function backends(): SafeText;
 
 // ---- snippets
 
-/** What the caller passed. */
+/** What the caller passed. In an output with `repeatFor`, `key` names the entry of that setting. */
 declare const args: { readonly [name: string]: any };

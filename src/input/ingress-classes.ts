@@ -4,6 +4,7 @@ import type { OfflineCluster } from '../manifests/offline-cluster.js';
 import { UsageError } from '../util/usage-error.js';
 import type { ManifestObject } from '../manifests/manifest.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { controllersOf } from '../config/shipped-contract.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import { valuesAt } from '../store/json-path.js';
 import type { TypeMeta } from './schemas.js';
@@ -17,11 +18,14 @@ export class IngressClasses {
   readonly #own:
     | { readonly ingresses: OwnedResource | undefined; readonly classes: OwnedResource; readonly controller: string }
     | undefined;
+  readonly #controllers: readonly (string | undefined)[];
 
   constructor(
-    { watchedResources, extraContext: { controller } }: RenderConfig,
+    { watchedResources, extraContext }: RenderConfig,
     private readonly assumedNames: readonly string[] = [],
   ) {
+    const { controller } = extraContext;
+    this.#controllers = controllersOf('IngressClass', extraContext);
     const [ingresses, classes] = ['Ingress', 'IngressClass'].map((kind) =>
       watchOf({ apiVersion: NETWORKING, kind }, watchedResources),
     );
@@ -95,7 +99,7 @@ export class IngressClasses {
   }
 
   #isOurs({ text = '{}' }: Pick<ObjectChange, 'text'>): boolean {
-    return this.#own !== undefined && ownerName(this.#own.classes, JSON.parse(text)) === this.#own.controller;
+    return this.#own !== undefined && this.#controllers.includes(ownerName(this.#own.classes, JSON.parse(text)));
   }
 }
 

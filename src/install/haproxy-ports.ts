@@ -17,7 +17,7 @@ export function offloadedPort({ extraContext }: RenderConfig): number | undefine
 }
 
 /** 8080 of `*:8080` or `:::8080`. */
-function portOf(address: unknown): number | undefined {
+export function portOf(address: unknown): number | undefined {
   const port = typeof address === 'string' ? Number(/:(\d{1,5})$/.exec(address)?.[1]) : Number.NaN;
   return Number.isInteger(port) ? port : undefined;
 }

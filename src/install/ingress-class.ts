@@ -1,21 +1,27 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, metadata } from './manifest.js';
 
-/** The IngressClass of the configuration's controller. A configuration that names no controller gets none. */
+/** The IngressClasses of the configuration's controller. A configuration that names no controller gets none. */
 export function ingressClass({ extraContext }: RenderConfig, { fullname, values }: InstallOptions): Manifest[] {
   const { controller } = extraContext;
-  const { create, name, default: isDefault, compatibility } = values.ingressClass;
-  if (!create || typeof controller !== 'string') return [];
+  if (typeof controller !== 'string') return [];
+  const { ingressClass: main, extraIngressClasses } = values;
+  const extra = Object.entries(extraIngressClasses).filter(([, { create }]) => create);
+  return [
+    ...(main.create ? [classOf(main.name || fullname, controller, main.compatibility, main.default === true)] : []),
+    ...extra.map(([name, { compatibility }]) => classOf(name, `${controller}/${name}`, compatibility, false)),
+  ];
+}
+
+function classOf(name: string, controller: string, compatibility: string, isDefault: boolean): Manifest {
   const annotations = {
-    ...(isDefault === true && { 'ingressclass.kubernetes.io/is-default-class': 'true' }),
+    ...(isDefault && { 'ingressclass.kubernetes.io/is-default-class': 'true' }),
     ...(compatibility !== '' && { 'rendergate.dev/compatibility': compatibility }),
   };
-  return [
-    {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'IngressClass',
-      metadata: { ...metadata(name || fullname), ...(Object.keys(annotations).length > 0 ? { annotations } : {}) },
-      spec: { controller },
-    },
-  ];
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'IngressClass',
+    metadata: { ...metadata(name), ...(Object.keys(annotations).length > 0 ? { annotations } : {}) },
+    spec: { controller },
+  };
 }

@@ -3,6 +3,7 @@ import { parse, stringify } from 'yaml';
 import { ACCEPT_LOSS_ANNOTATION } from '../config/annotations.js';
 import { valueAt } from '../config/schema/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema/schema.js';
+import { classSettings } from './extra-classes.js';
 import { nodeAddressSpec } from './haproxy-node.js';
 import { DEFAULT_TLS_SECRET, HAPROXY_NAME, type InstallOptions, NAME, withoutEmpty } from './manifest.js';
 import { describesProxy } from './proxy.js';
@@ -52,10 +53,15 @@ function withAcceptance(document: unknown, { values: { acceptLoss } }: ParsedVal
 
 /** What ties the shipped templates to one install. */
 function installContext({ values }: ParsedValues, { fullname, namespace }: Install): object {
+  const generated = `${namespace}/${DEFAULT_TLS_SECRET}`;
+  const classes = Object.entries(values.extraIngressClasses).map(
+    ([name, one]) => [name, classSettings(name, one, generated)] as const,
+  );
   return {
     controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`,
     publishService: HAPROXY_NAME,
-    ...(values.ingressClass.compatibility && { defaultCertificate: `${namespace}/${DEFAULT_TLS_SECRET}` }),
+    ...(values.ingressClass.compatibility && { defaultCertificate: generated }),
+    ...(classes.length > 0 && { extraIngressClasses: Object.fromEntries(classes) }),
     ...(values.sharedGateway.create && { sharedGateway: sharedGatewayKey(namespace) }),
     ...serviceContext(values),
   };

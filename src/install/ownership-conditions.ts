@@ -24,7 +24,7 @@ export function nonBlockingByOwnership(names: OwnNames): RequestCondition[] {
 
 /** Lists the classes and parents of other controllers, not ours, so that a new one of ours is reviewed at once. */
 export function bypassConditions(names: OwnNames): MatchCondition[] {
-  return Object.values(names).flatMap(({ watched, controller }) => {
+  return Object.values(names).flatMap(({ watched, controllers }) => {
     const { by } = watched.ownership;
     if (by === 'shared') return [];
     const owners = ownersIn(watched, names).map((owner) => owner.watched);
@@ -32,7 +32,7 @@ export function bypassConditions(names: OwnNames): MatchCondition[] {
       `!(${key} in ${JSON.stringify(listed(names[alias]?.foreign ?? []))})`;
     const mayBeServed =
       by === 'controller'
-        ? `${ownerNameCel(watched)} == ${JSON.stringify(controller)}`
+        ? `${ownerNameCel(watched)} in ${JSON.stringify(controllers)}`
         : hasOwnerCel(watched, owners, isNotForeign);
     return [
       { name: `no-foreign-${watched.alias}`, expression: `!${isResource(watched).cel} || ${newOrOld(mayBeServed)}` },

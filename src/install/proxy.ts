@@ -25,5 +25,10 @@ export function describesProxy(document: unknown): boolean {
 }
 
 export function effectiveOptions(config: RenderConfig, options: InstallOptions): InstallOptions {
-  return hasProxy(config) ? options : { ...options, values: overlay(options.values, WITHOUT_PROXY, 'keep') as Values };
+  return hasProxy(config)
+    ? options
+    : {
+        ...options,
+        values: { ...(overlay(options.values, WITHOUT_PROXY, 'keep') as Values), extraIngressClasses: {} },
+      };
 }

@@ -11,6 +11,15 @@ export const REFUSALS = {
     "is a value of ingress-nginx's chart; run rendergate migrate, which translates that controller's settings into values for this one (see docs/guides/migrate.md)",
   publicInternalService: () =>
     'would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal',
+  publicClassService: () =>
+    'would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal, or set internal to false',
+  classNameTaken: (name) =>
+    `extraIngressClasses.${name} has the name of the main class; choose another, or change ingressClass.name`,
+  classPortInUse: (name, port, same) =>
+    `extraIngressClasses.${name} needs the port ${port}, which is in use; set others in extraContext.extraIngressClasses.${same}.bind`,
+  classOnNodes: (name, same) =>
+    `extraIngressClasses.${name} is internal, but haproxy.hostNetwork would open its ports on every address of the nodes; ` +
+    `give internal IP addresses in extraContext.extraIngressClasses.${same}.bind (see docs/reference/ingress-classes.md)`,
   tcpPortInUse: (port) => `tcp.${port} needs a port that is already in use or above 65535; choose another`,
   tcpUnwatched: (port, namespace) =>
     `tcp.${port} is in the namespace ${namespace}, which is not watched: add it to watchNamespaces`,

@@ -40,6 +40,7 @@ import {
 import { checkServerPorts } from './server-node.js';
 import { headlessService } from './services.js';
 import { viewRoleName } from './route-reports.js';
+import { generatesCertificate } from './values-schema.js';
 
 const RUN_FOLDER = '/var/run/rendergate';
 const TLS_FOLDER = '/var/run/rendergate-tls';
@@ -164,7 +165,7 @@ function serveArguments(config: RenderConfig, { namespace, fullname, renderConfi
       ? ['--tls-cert', `${TLS_FOLDER}/tls.crt`, '--tls-key', `${TLS_FOLDER}/tls.key`]
       : ['--tls-secret', TLS_SECRET]),
     ...(values.routeReports.enabled ? ['--route-reports', viewRoleName(fullname)] : []),
-    ...(values.ingressClass.compatibility ? ['--generate-certificate', DEFAULT_TLS_SECRET] : []),
+    ...(generatesCertificate(values) ? ['--generate-certificate', DEFAULT_TLS_SECRET] : []),
     ...(renderConfig === undefined
       ? ['--config', CONFIG_FOLDER, '--config-map', CONFIG_MAP]
       : ['--render-config', renderConfig]),

@@ -76,15 +76,21 @@ const internal = z
     externalTrafficPolicy: externalTrafficPolicy.default('Local'),
     ...shared,
   })
-  .refine(
-    (one) =>
-      !one.enabled ||
-      one.type !== 'LoadBalancer' ||
-      Object.keys(one.annotations).length > 0 ||
-      one.loadBalancerClass !== '' ||
-      one.loadBalancerIP !== '',
-    REFUSALS.publicInternalService(),
-  );
+  .refine((one) => !one.enabled || !isPublicByDefault(one), REFUSALS.publicInternalService());
+
+/** The Service of an extra Ingress class. */
+export const classService = z.strictObject({
+  type: type.default('LoadBalancer'),
+  externalTrafficPolicy: externalTrafficPolicy.default('Local'),
+  ...shared,
+});
+
+/** Whether nothing could keep a cloud from giving the Service a public address. */
+export function isPublicByDefault(service: z.output<typeof classService>): boolean {
+  const { annotations, loadBalancerClass, loadBalancerIP } = service;
+  const isUnset = Object.keys(annotations).length === 0 && loadBalancerClass === '' && loadBalancerIP === '';
+  return service.type === 'LoadBalancer' && isUnset;
+}
 
 /** The value `service`. */
 export const serviceValues = z.strictObject({

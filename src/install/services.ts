@@ -1,4 +1,6 @@
 import type { RenderConfig } from '../config/render-config.js';
+import { checkExtraClasses, CLASS_SERVICE_PREFIX, classAddresses } from './extra-classes.js';
+import { listeningPorts, offloadedPort, portOf } from './haproxy-ports.js';
 import {
   type Component,
   HAPROXY_NAME,
@@ -11,19 +13,49 @@ import {
 } from './manifest.js';
 import { SERVICE_PORTS } from './ports.js';
 import { httpsTargetPort, offloadedContext } from './target-ports.js';
-import { tcpPorts } from './tcp-ports.js';
+import { type TcpPort, tcpPorts } from './tcp-ports.js';
 import type { Values } from './values-schema.js';
 
 type ServiceValues = Omit<Values['service'], 'internal'>;
 
 const INTERNAL_NAME = `${HAPROXY_NAME}-internal`;
 
-/** The Service in front of HAProxy, and the internal one if it is enabled. */
+/** The Pod ports behind those of a Service. */
+interface Targets {
+  readonly http: string | number;
+  readonly https: string | number;
+  readonly http3: string | number;
+  readonly tcp: readonly TcpPort[];
+}
+
+/** The Service in front of HAProxy, the internal one if it is enabled, and one for each extra class. Throws UsageError. */
 export function trafficServices(config: RenderConfig, options: InstallOptions): Manifest[] {
-  const { service: main } = options.values;
+  const { values, fullname } = options;
+  const { service: main, extraIngressClasses } = values;
+  const tcp = tcpPorts(values);
+  const ofMain = (name: string, settings: ServiceValues): Manifest => {
+    const https = httpsTargetPort(settings.targetPorts.https, config);
+    return service(name, settings, { http: 'http', https, http3: 'http3', tcp }, options);
+  };
+  checkExtraClasses(config, extraIngressClasses, {
+    mainClass: values.ingressClass.name || fullname,
+    hostNetwork: values.haproxy.hostNetwork,
+    usedPorts: [
+      ...Object.values(listeningPorts(config)),
+      offloadedPort(config) ?? 0,
+      ...tcp.map(({ podPort }) => podPort),
+    ],
+  });
+  // With numbers as its targets, a new class needs no new Pods.
+  const ofClasses = Object.entries(extraIngressClasses).map(([name, { service: settings }]) => {
+    const port = (which: string): number => portOf(classAddresses(config, name, which)[0]) ?? 0;
+    const targets = { http: port('http'), https: port(settings.targetPorts.https), http3: port('https'), tcp: [] };
+    return service(CLASS_SERVICE_PREFIX + name, settings, targets, options);
+  });
   return [
-    service(HAPROXY_NAME, main, config, options),
-    ...(main.internal.enabled ? [service(INTERNAL_NAME, main.internal, config, options)] : []),
+    ofMain(HAPROXY_NAME, main),
+    ...(main.internal.enabled ? [ofMain(INTERNAL_NAME, main.internal)] : []),
+    ...ofClasses,
   ];
 }
 
@@ -38,11 +70,13 @@ export function serviceContext(values: Values): object {
     loadBalancerIP: undefined,
     internal: undefined,
   };
-  const setsFamilies = [main, ...(internal.enabled ? [internal] : [])].some(
+  const classes = Object.keys(values.extraIngressClasses).sort();
+  const ofClasses = Object.values(values.extraIngressClasses).map((one) => one.service);
+  const setsFamilies = [main, ...(internal.enabled ? [internal] : []), ...ofClasses].some(
     ({ ipFamilyPolicy, ipFamilies }) => ipFamilyPolicy !== '' || ipFamilies.length > 0,
   );
   // The webhook's Service has the cluster's primary family. A limited install cannot read that from the API server's.
-  const ipFamiliesFrom = [NAME, HAPROXY_NAME, INTERNAL_NAME];
+  const ipFamiliesFrom = [NAME, HAPROXY_NAME, INTERNAL_NAME, ...classes.map((name) => CLASS_SERVICE_PREFIX + name)];
   return {
     ...((setsFamilies || watchNamespaces.length > 0) && { ipFamiliesFrom }),
     ...withoutEmpty({ tcpServices: Object.fromEntries(tcpPorts(values).map((one) => [one.podPort, one.target])) }),
@@ -56,13 +90,13 @@ export function serviceContext(values: Values): object {
 function service(
   name: string,
   settings: ServiceValues,
-  config: RenderConfig,
+  targets: Targets,
   { namespace, values }: InstallOptions,
 ): Manifest {
   const { type, labels, annotations, externalTrafficPolicy, ipFamilyPolicy, ipFamilies, nodePorts } = settings;
   const { loadBalancerClass, loadBalancerIP, loadBalancerSourceRanges } = settings;
   const isExternal = type !== 'ClusterIP';
-  const portOf = (
+  const entryOf = (
     name: string,
     port: number,
     targetPort: string | number,
@@ -80,12 +114,12 @@ function service(
       ...withoutEmpty({ ipFamilyPolicy, ipFamilies }),
       selector: selectorOf('haproxy'),
       ports: [
-        portOf('http', SERVICE_PORTS.http, 'http', nodePorts.http),
-        portOf('https', SERVICE_PORTS.https, httpsTargetPort(settings.targetPorts.https, config), nodePorts.https),
+        entryOf('http', SERVICE_PORTS.http, targets.http, nodePorts.http),
+        entryOf('https', SERVICE_PORTS.https, targets.https, nodePorts.https),
         // Clients are told to use the number of the TCP port.
-        ...(values.http3.enabled ? [portOf('http3', SERVICE_PORTS.https, 'http3', nodePorts.https, 'UDP')] : []),
+        ...(values.http3.enabled ? [entryOf('http3', SERVICE_PORTS.https, targets.http3, nodePorts.https, 'UDP')] : []),
         // With a number as its target, a new port needs no new Pods.
-        ...tcpPorts(values).map(({ port, podPort }) => portOf(`${port}-tcp`, port, podPort, nodePorts.tcp?.[port])),
+        ...targets.tcp.map(({ port, podPort }) => entryOf(`${port}-tcp`, port, podPort, nodePorts.tcp?.[port])),
       ],
     },
   };

@@ -27,7 +27,8 @@ export function offloadedContext(values: Values): object {
 export function redirectLoopWarnings(config: RenderConfig, values: Values): string[] {
   const trustedProxies = [valueAt(config.extraContext, ['trustedProxies']) ?? []].flat();
   const knowsScheme = acceptsProxyProtocol(config) || trustedProxies.length > 0;
-  return leadsTo('http', values) && !knowsScheme ? [REFUSALS.redirectLoop()] : [];
+  const ofClass = Object.values(values.extraIngressClasses).some(({ service }) => service.targetPorts.https === 'http');
+  return (leadsTo('http', values) || ofClass) && !knowsScheme ? [REFUSALS.redirectLoop()] : [];
 }
 
 function leadsTo(target: HttpsTarget, { service }: Values): boolean {

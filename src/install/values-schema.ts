@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { EXTENDABLE } from '../config/schema/schema.js';
 import { hookValues } from './hook-values.js';
 import { haproxyPodValues, objects, serverPodValues } from './pod-values.js';
+import { extraClassesValue } from './extra-classes.js';
 import { serviceValues } from './service-values.js';
 
 // Give a new value `.default()`, which also applies if the value is null or, after `helm upgrade --reuse-values`, absent.
@@ -120,6 +121,7 @@ export const valuesSchema = z.strictObject({
         '`ingress-nginx` turns on [ingress-nginx compatibility](ingress-nginx.md) for the class. It also generates a [default certificate](tls.md#default-certificate), so set it even with `create: false`.',
       ),
   }),
+  extraIngressClasses: extraClassesValue,
   gatewayAPI: z
     .strictObject({
       enabled: z
@@ -394,13 +396,20 @@ export const valuesSchema = z.strictObject({
 
 export type Values = z.output<typeof valuesSchema>;
 
+/** Whether the servers generate a default certificate. */
+export function generatesCertificate({ ingressClass, extraIngressClasses }: Values): boolean {
+  return [ingressClass, ...Object.values(extraIngressClasses)].some(({ compatibility }) => compatibility !== '');
+}
+
 /** The names that are valid at a path, for "did you mean". */
 export function valueNames(path: readonly PropertyKey[]): string[] {
-  const shapeOf = (schema: unknown): Readonly<Record<PropertyKey, unknown>> => {
-    if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodArray)
-      return shapeOf(schema.unwrap());
-    return schema instanceof z.ZodObject ? schema.shape : {};
-  };
-  const names = path.filter((step) => typeof step === 'string');
-  return Object.keys(names.reduce((shape, step) => shapeOf(shape[step]), shapeOf(valuesSchema)));
+  const unwrapped = (schema: unknown): unknown =>
+    schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodArray
+      ? unwrapped(schema.unwrap())
+      : schema;
+  const shapeOf = (schema: unknown): Readonly<Record<string, unknown>> =>
+    schema instanceof z.ZodObject ? schema.shape : {};
+  const child = (schema: unknown, step: string): unknown =>
+    unwrapped(schema instanceof z.ZodRecord ? schema.valueType : shapeOf(schema)[step]);
+  return Object.keys(shapeOf(path.filter((step) => typeof step === 'string').reduce<unknown>(child, valuesSchema)));
 }

@@ -39,10 +39,15 @@ export function withWatchNamespaces(document: unknown, namespaces: readonly stri
   function namedNamespace(alias: string): string[] {
     const setting = ownValue(NAMED_OBJECTS, alias);
     if (typeof setting !== 'string') return [];
-    const named = valueAt(spec, ['extraContext', setting]);
+    const classes = entriesOf(valueAt(spec, ['extraContext', 'extraIngressClasses'])).map(([name]) => name);
+    return [[setting], ...classes.sort().map((name) => ['extraIngressClasses', name, setting])].flatMap(namespaceAt);
+  }
+
+  function namespaceAt(path: string[]): string[] {
+    const named = valueAt(spec, ['extraContext', ...path]);
     const namespace = typeof named === 'string' ? /^([^/]+)\//.exec(named)?.[1] : undefined;
     if (namespace === undefined) return [];
     if (namespace === own || namespaces.includes(namespace)) return [namespace];
-    throw new UsageError(REFUSALS.settingUnwatched(setting, namespace, own));
+    throw new UsageError(REFUSALS.settingUnwatched(path.join('.'), namespace, own));
   }
 }

@@ -12,6 +12,8 @@ export interface TemplateIo {
   isPresent(alias: string): boolean;
   publish(cell: string, key: string, value: unknown, rank: string | undefined, title?: string | null): void;
   unique(cell: string, key: string, text: string): void;
+  /** Puts the instance's text or unique lines into a part of its group that is mounted by itself. */
+  partition(name: string | undefined): void;
   select(group: string, cell: string, key: string): unknown;
   selectValues(group: string, cell: string): readonly unknown[];
   count(group: string, cell: string): number;
@@ -37,7 +39,7 @@ export interface TemplateIo {
   /** What has abandoned the run, if anything: nothing that the template made of it counts. */
   readonly suspension?: Error | undefined;
   /** Mounts a group in an output: the text that stands for it until the output is put together. */
-  mount(group: string): SafeText;
+  mount(group: string, partition: string | undefined): SafeText;
   mountPlan(part: PlanPart): SafeText;
 }
 

@@ -13,6 +13,7 @@ fallbacks:
   ingressClass:
     name: ""
     compatibility: ""
+  extraIngressClasses: {}
   gatewayAPI:
     enabled: true
   gatewayClass:
@@ -147,10 +148,36 @@ fallbacks:
     labels: {}
   dashboard:
     labels: {}
+extraClasses:
+  first: 12000
+  slots: 1000
+  servicePrefix: rendergate-class-
+  fallbacks:
+    create: true
+    internal: true
+    compatibility: ""
+    defaultCertificate: ""
+    defaultAnnotations: {}
+    sharedGateway: ""
+    service:
+      type: LoadBalancer
+      externalTrafficPolicy: Local
+      labels: {}
+      annotations: {}
+      ipFamilyPolicy: ""
+      ipFamilies: []
+      loadBalancerClass: ""
+      loadBalancerIP: ""
+      loadBalancerSourceRanges: []
+      nodePorts: {}
+      targetPorts:
+        http: http
+        https: https
 valueLevels:
   - path: []
     mappings:
       - commonLabels
+      - extraIngressClasses
       - tcp
     names:
       - imagePullSecrets
@@ -161,6 +188,7 @@ valueLevels:
       - logLevel
       - watchNamespaces
       - ingressClass
+      - extraIngressClasses
       - gatewayAPI
       - gatewayClass
       - sharedGateway
@@ -780,6 +808,10 @@ refusals:
   ownConfigWithProxy: ownConfig installs no HAProxy, but it has spec.extends or the output haproxy.cfg; remove that, or use the value config instead
   nginxValue: is a value of ingress-nginx's chart; run rendergate migrate, which translates that controller's settings into values for this one (see docs/guides/migrate.md)
   publicInternalService: would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal
+  publicClassService: would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal, or set internal to false
+  classNameTaken: extraIngressClasses.%[1]v has the name of the main class; choose another, or change ingressClass.name
+  classPortInUse: extraIngressClasses.%[1]v needs the port %[2]v, which is in use; set others in extraContext.extraIngressClasses.%[3]v.bind
+  classOnNodes: extraIngressClasses.%[1]v is internal, but haproxy.hostNetwork would open its ports on every address of the nodes; give internal IP addresses in extraContext.extraIngressClasses.%[2]v.bind (see docs/reference/ingress-classes.md)
   tcpPortInUse: tcp.%[1]v needs a port that is already in use or above 65535; choose another
   tcpUnwatched: "tcp.%[1]v is in the namespace %[2]v, which is not watched: add it to watchNamespaces"
   settingUnwatched: "extraContext.%[1]v is in the namespace %[2]v, which is not watched: add it to watchNamespaces, or move the object to %[3]v"

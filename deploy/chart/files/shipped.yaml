@@ -839,6 +839,7 @@ spec:
         - $.metadata.annotations['rendergate.dev/ssl-passthrough']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
       consumes:
+        - routing
         - passthrough
     passthrough-backends:
       sources:
@@ -1285,6 +1286,7 @@ spec:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
       group: shared-hosts
       kind: text
       consumes:
@@ -1306,6 +1308,7 @@ spec:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
       group: gateway-hosts-map
       kind: map
       consumes:
@@ -1326,6 +1329,7 @@ spec:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
       group: gateway-wildcards-map
       kind: map
       consumes:
@@ -1343,6 +1347,7 @@ spec:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
       group: shared-tls
       kind: text
       consumes:
@@ -1362,6 +1367,7 @@ spec:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
       group: host-certificates
       kind: text
       consumes:
@@ -1380,6 +1386,7 @@ spec:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
       group: crt-list
       kind: crtList
       consumes:
@@ -1534,16 +1541,20 @@ spec:
       kind: haproxy
     hosts.map:
       kind: map
+      repeatFor: extraIngressClasses
     paths.map:
       kind: map
+      repeatFor: extraIngressClasses
     regex.map:
       kind: map
+      repeatFor: extraIngressClasses
     canary.map:
       kind: map
     canary-patterns.map:
       kind: map
     passthrough.map:
       kind: map
+      repeatFor: extraIngressClasses
     listeners.map:
       kind: map
       requires:
@@ -1558,12 +1569,14 @@ spec:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
     gateway-wildcards.map:
       kind: map
       requires:
         - gateways
       whenAnySetting:
         - sharedGateway
+        - extraIngressClasses.*.sharedGateway
     streams.map:
       kind: map
       requires:
@@ -1600,6 +1613,7 @@ spec:
         - tracing
     crt-list.txt:
       kind: crtList
+      repeatFor: extraIngressClasses
     crt-lists/:
       kind: crtList
       requires:
@@ -1780,6 +1794,7 @@ spec:
     jwtProviders: {}
     zoneAwareRouting: false
     sharedGateway: ""
+    extraIngressClasses: {}
     gateway:
       bindAddresses:
         - "*"
@@ -1848,6 +1863,7 @@ settings:
   - jwtProviders
   - zoneAwareRouting
   - sharedGateway
+  - extraIngressClasses
   - gateway
   - keepRateLimits
   - backendProfiles

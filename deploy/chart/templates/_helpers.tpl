@@ -5,6 +5,11 @@ null removes a default, and `helm upgrade --reuse-values` passes none for a valu
   {{- $_ := set . "Install" (.Files.Get "files/install.yaml" | fromYaml) }}
   {{- $_ = set . "Shipped" (.Files.Get "files/shipped.yaml" | fromYaml) }}
   {{- include "rendergate.fillAbsent" (list .Values .Install.fallbacks) }}
+  {{- range $name, $class := .Values.extraIngressClasses }}
+    {{- if or (kindIs "invalid" $class) $.Values.ownConfig }}{{ $_ := unset $.Values.extraIngressClasses $name }}
+    {{- else }}{{ include "rendergate.fillAbsent" (list $class (deepCopy $.Install.extraClasses.fallbacks)) }}
+    {{- end }}
+  {{- end }}
   {{- if not (include "rendergate.hasProxy" .) }}{{ include "rendergate.overlay" (list .Values .Install.withoutProxy) }}{{ end }}
 {{- end }}
 {{- end }}

@@ -1,7 +1,7 @@
 {{/* Takes the root and the values of a Service. Its port for HTTP/3, as JSON. */}}
 {{- define "rendergate.udpPort" -}}
 {{- $service := last . }}
-{{- $port := dict "name" "http3" "port" (first .).Install.ports.service.https "targetPort" "http3" "protocol" "UDP" }}
+{{- $port := dict "name" "http3" "port" (first .).Install.ports.service.https "targetPort" (dig "podPorts" "https" "http3" $service) "protocol" "UDP" }}
 {{- with and (ne $service.type "ClusterIP") (dig "nodePorts" "https" 0 $service) }}{{ $_ := set $port "nodePort" . }}{{ end }}
 {{- toJson $port }}
 {{- end }}

@@ -24,7 +24,9 @@
 
 {{/* Takes the root. On the HTTP port, only a PROXY header or a trusted proxy can say that a request was HTTPS. */}}
 {{- define "rendergate.redirectLoopWarning" -}}
-{{- if include "rendergate.leadsTo" (list . "http") }}
+{{- $leadsToHttp := include "rendergate.leadsTo" (list . "http") }}
+{{- range .Values.extraIngressClasses }}{{ $leadsToHttp = or $leadsToHttp (eq .service.targetPorts.https "http") }}{{ end }}
+{{- if $leadsToHttp }}
   {{- $context := (include "rendergate.spec" . | fromJson).extraContext }}
   {{- if not (or (include "rendergate.acceptsProxyProtocol" .) $context.trustedProxies) }}
     {{- printf "WARNING: %s\n" .Install.refusals.redirectLoop }}

@@ -22,6 +22,23 @@ metadata:
 spec:
   controller: {{ quote $controller }}
 {{- end }}
+{{- range $name, $class := .Values.extraIngressClasses }}
+{{- if and $class.create $controller }}
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata:
+  name: {{ quote $name }}
+  labels:
+    {{- include "rendergate.fixedLabels" $ | nindent 4 }}
+  {{- with $class.compatibility }}
+  annotations:
+    rendergate.dev/compatibility: {{ quote . }}
+  {{- end }}
+spec:
+  controller: {{ printf "%s/%s" $controller $name | quote }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- define "rendergate.gatewayClass" -}}

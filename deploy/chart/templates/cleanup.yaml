@@ -6,7 +6,7 @@ Without a cluster they are left out, because kubectl would apply them as ordinar
 */}}
 {{- if include "rendergate.hasCluster" . }}
 {{- $objects := dict "rendergate" "Lease" "rendergate-tls" "Secret" "rendergate-quarantine" "Secret" "rendergate-stream" "Secret" "rendergate-applied" "ConfigMap" "adopted-hosts" "ConfigMap" }}
-{{- if .Values.ingressClass.compatibility }}{{ $_ := set $objects "rendergate-default-tls" "Secret" }}{{ end }}
+{{- if include "rendergate.generatesCertificate" . }}{{ $_ := set $objects "rendergate-default-tls" "Secret" }}{{ end }}
 {{- if .Values.certManager.enabled }}
 {{- $_ := set $objects "rendergate-webhook-tls" "Secret" }}
 {{- if not .Values.certManager.issuerRef }}{{ $_ = set $objects "rendergate-ca" "Secret" }}{{ end }}

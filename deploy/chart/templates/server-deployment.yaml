@@ -62,7 +62,7 @@ spec:
             - --route-reports
             - {{ include "rendergate.fullname" . | printf "%s:view-routes" | quote }}
             {{- end }}
-            {{- if .Values.ingressClass.compatibility }}
+            {{- if include "rendergate.generatesCertificate" . }}
             - --generate-certificate
             - rendergate-default-tls
             {{- end }}

@@ -25,10 +25,15 @@ spec:
 {{- $services := dict "rendergate-haproxy" .Values.service }}
 {{- if .Values.service.internal.enabled }}
   {{- $internal := .Values.service.internal }}
-  {{- if and (eq $internal.type "LoadBalancer") (not (or $internal.annotations $internal.loadBalancerClass $internal.loadBalancerIP)) }}
+  {{- if include "rendergate.isPublicByDefault" $internal }}
     {{- fail (print "service.internal " .Install.refusals.publicInternalService) }}
   {{- end }}
   {{- $_ := set $services "rendergate-haproxy-internal" $internal }}
+{{- end }}
+{{- /* With numbers as its targets, a new class needs no new Pods. */}}
+{{- range $name, $podPorts := include "rendergate.classPorts" . | fromJson }}
+  {{- $service := deepCopy (get $.Values.extraIngressClasses $name).service }}
+  {{- $_ := set $services (print $.Install.extraClasses.servicePrefix $name) (set $service "podPorts" $podPorts) }}
 {{- end }}
 {{- range $serviceName, $service := $services }}
 {{- $listsUdp := include "rendergate.listsUdpPort" (list $ $serviceName $service) }}
@@ -72,7 +77,12 @@ spec:
     {{- range $name, $port := $.Install.ports.service }}
     - name: {{ $name }}
       port: {{ $port }}
-      targetPort: {{ include "rendergate.targetPort" (list $ (get $service.targetPorts $name)) }}
+      {{- $target := get $service.targetPorts $name }}
+      {{- with $service.podPorts }}
+      targetPort: {{ get . $target }}
+      {{- else }}
+      targetPort: {{ include "rendergate.targetPort" (list $ $target) }}
+      {{- end }}
       protocol: TCP
       {{- with and (ne $service.type "ClusterIP") (dig "nodePorts" $name 0 $service) }}
       nodePort: {{ . }}
@@ -81,7 +91,7 @@ spec:
     {{- if $listsUdp }}
     - {{ include "rendergate.udpPort" (list $ $service) }}
     {{- end }}
-    {{- range include "rendergate.tcpPorts" $ | fromJsonArray }}
+    {{- range empty $service.podPorts | ternary (include "rendergate.tcpPorts" $ | fromJsonArray) list }}
     - name: {{ .port }}-tcp
       port: {{ .port }}
       targetPort: {{ .podPort }}

@@ -5,7 +5,7 @@ or does not exist yet. The lookup finds nothing without a cluster, before a firs
 */}}
 {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "rendergate-config" }}
 {{- $isSkipped := eq (dig "metadata" "annotations" "rendergate.dev/skip-check" "" $installed) "true" }}
-{{- $hasSettings := or .Values.extraContext .Values.config .Values.ownConfig }}
+{{- $hasSettings := or .Values.extraContext .Values.extraIngressClasses .Values.config .Values.ownConfig }}
 {{- $hook := "" }}
 {{- if include "rendergate.hasPreSyncCheck" . }}
   {{- $hook = "PreSync" }}

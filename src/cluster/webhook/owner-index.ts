@@ -5,7 +5,8 @@ import { type OwnedResource, ownerName, ownerReferences, ownersOf } from './owne
 
 /** A resource of classes, and the resources whose `ownership` leads to it. */
 export interface Family {
-  readonly controller: string;
+  /** The controller names that are ours. */
+  readonly controllers: readonly string[];
   readonly classes: OwnedResource;
   /** Includes `classes`. */
   readonly members: readonly OwnedResource[];
@@ -16,7 +17,7 @@ export interface Family {
 /** The sorted keys of a resource's objects. One whose class or parent does not exist is in neither list. */
 export interface OwnerNames {
   readonly watched: OwnedResource;
-  readonly controller: string;
+  readonly controllers: readonly string[];
   readonly own: readonly string[];
   readonly foreign: readonly string[];
   /** Whether one of `own` is a default IngressClass. */
@@ -107,7 +108,7 @@ export class OwnerIndex {
     const on = (side: Side): string[] => keys.filter((key) => this.#sideOf(watched.alias, key) === side);
     const own = on('own');
     const ownsDefault = own.some((key) => this.#isDefault(watched.alias, key));
-    return { watched, controller: this.family.controller, own, foreign: on('foreign'), ownsDefault };
+    return { watched, controllers: this.family.controllers, own, foreign: on('foreign'), ownsDefault };
   }
 
   #isDefault(alias: string, key: string): boolean {
@@ -118,7 +119,7 @@ export class OwnerIndex {
   #sideOf(alias: string, key: string): Side {
     const link = this.#links.get(alias)?.get(key);
     if (link === undefined) return undefined;
-    if ('controller' in link) return link.controller === this.family.controller ? 'own' : 'foreign';
+    if ('controller' in link) return this.family.controllers.includes(link.controller) ? 'own' : 'foreign';
     const hasDefault = this.tracked.some((one) => one.alias === alias && one.ownership.hasDefaultClass);
     const sides = link.map((owner) => (hasDefault && owner.key === '' ? 'own' : this.#sideOf(owner.alias, owner.key)));
     if (sides.includes('own')) return 'own';

@@ -5,6 +5,7 @@ import { checkFollowers } from './follower-checks.js';
 import { groupCircles } from './group-circles.js';
 import { checkProjections } from './projection-checks.js';
 import { type ConfigDocument, shown } from '../schema/schema.js';
+import { entriesOf } from '../schema/schema-issues.js';
 import { checkStatusLists } from './status-lists.js';
 import { parsePath } from '../../store/json-path.js';
 
@@ -259,6 +260,7 @@ function checkGroups(spec: Spec, diagnostics: Diagnostics): void {
 }
 
 /** Relative, below the output directory, nothing hidden: `haproxy.cfg`, `certs/`. */
+const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 const OUTPUT_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*(\/[A-Za-z0-9][A-Za-z0-9._-]*)*\/?$/;
 
 function checkOutputs(spec: Spec, names: KnownNames, diagnostics: Diagnostics): void {
@@ -277,12 +279,27 @@ function checkOutputs(spec: Spec, names: KnownNames, diagnostics: Diagnostics): 
       );
     if (output.maxBytes !== undefined && output.cell !== undefined)
       diagnostics.add([...path, 'maxBytes'], 'applies only to an output with a template; remove it');
+    if (output.repeatFor !== undefined) checkRepeats(name, output.repeatFor, spec, diagnostics);
     if (output.cell !== undefined) checkDirectory(name, output, names, diagnostics);
     else if (name.endsWith('/')) {
       diagnostics.addToName(path, 'ends with "/", so it needs a cell whose values are its files');
     }
   }
   checkCells(spec, diagnostics);
+}
+
+function checkRepeats(name: string, setting: string, { outputs, extraContext }: Spec, diagnostics: Diagnostics): void {
+  const path = ['spec', 'outputs', name, 'repeatFor'];
+  if (name === MAIN_FILE || outputs[name]?.cell !== undefined)
+    diagnostics.add(path, `applies only to a single file other than ${MAIN_FILE}; remove it`);
+  else if (!FILE_NAME.test(setting)) diagnostics.add(path, 'is not the name of a setting');
+  else if (Object.keys(outputs).some((other) => `${other}/`.startsWith(`${setting}/`)))
+    diagnostics.add(path, `needs the folder "${setting}", which another output uses; rename that output`);
+  for (const [key] of entriesOf(extraContext[setting]).filter(([one]) => !FILE_NAME.test(one)))
+    diagnostics.addToName(
+      ['spec', 'extraContext', setting, key],
+      'names a folder, so it needs letters, digits, ".", "_" and "-"',
+    );
 }
 
 /** The output that another would be a part of: `certs/`, or a file `certs`, for `certs/a.pem`. */

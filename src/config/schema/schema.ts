@@ -196,6 +196,7 @@ const output = z.strictObject({
   sensitive: z.boolean().default(false),
   onlyIfReferenced: z.boolean().optional(),
   maxBytes: whole(1_024, 256 * MIB, 'bytes').optional(),
+  repeatFor: text.optional(),
   whenAnySetting,
   requires,
   cell: z.strictObject({ group: text, name: text }).optional(),

@@ -6,9 +6,10 @@ export function withoutUnset(document: unknown): unknown {
   const spec = ownValue(document, 'spec');
   if (!isRecord(document) || !isRecord(spec)) return document;
   const isOn = (key: string): boolean => {
-    const value = valueAt(spec, ['extraContext', key]);
-    if (typeof value === 'string') return value !== '';
-    return value === true || (isRecord(value) && Object.keys(value).length > 0);
+    // SETTING.*.FIELD is the field of any entry.
+    const [setting = key, field] = key.split('.*.');
+    const value = valueAt(spec, ['extraContext', setting]);
+    return field === undefined ? isSet(value) : entriesOf(value).some(([, entry]) => isSet(ownValue(entry, field)));
   };
   const isKept = ([, entry]: readonly [string, unknown]): boolean => {
     const keys = ownValue(entry, 'whenAnySetting');
@@ -21,4 +22,9 @@ export function withoutUnset(document: unknown): unknown {
   const keptKinds = kinds.filter((kind) => isKept(['', kind]));
   if (keptKinds.length < kinds.length) sections.push(['apply', { ...(spec['apply'] as object), kinds: keptKinds }]);
   return sections.length === 0 ? document : { ...document, spec: { ...spec, ...Object.fromEntries(sections) } };
+}
+
+function isSet(value: unknown): boolean {
+  if (typeof value === 'string') return value !== '';
+  return value === true || (isRecord(value) && Object.keys(value).length > 0);
 }

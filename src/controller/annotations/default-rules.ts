@@ -1,6 +1,7 @@
 // The access rules in extraContext.defaultAnnotations. They apply to everything on the address of the Ingresses: to every
 // class and to the routes of the shared Gateway, under either name.
 import { includesEveryone } from '../common/client-address.js';
+import { inClass } from '../common/extra-classes.js';
 import { type Instance, silenced } from '../common/instance.js';
 import { BASIC_AUTH } from '../features/basic-auth/feature.js';
 import { CLIENT_CERTIFICATES } from '../features/client-certificates/feature.js';
@@ -36,9 +37,9 @@ const RULES_WITH_OPTIONS: { feature: Feature; switches: string[] }[] = [
   { feature: EXTERNAL_AUTH, switches: ['auth-url'] },
 ];
 
-/** For a route on the shared Gateway. Undefined if it gets none. */
-export function defaultRulesOfRoute(instance: Instance): DefaultRules | undefined {
-  return asRules(applyingRules(instance));
+/** For a route on the shared Gateway of a class. Undefined if it gets none. */
+export function defaultRulesOfRoute(instance: Instance, extraClass: string | undefined): DefaultRules | undefined {
+  return asRules(applyingRules(inClass(instance, extraClass)));
 }
 
 /** For an Ingress whose class does not read the names of ingress-nginx: the rules that have such a name. */

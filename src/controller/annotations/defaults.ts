@@ -67,9 +67,17 @@ function isRead(key: string, nginx: boolean): boolean {
 /** Refuses the configuration for a default that every Ingress would be denied for. */
 export function checkDefaultAnnotations(extraContext: ExtraContext): void {
   const defaults = extraContext.defaultAnnotations ?? {};
-  for (const [key, value] of Object.entries(defaults)) {
-    const problem = problemOf(key, value, extraContext);
-    if (problem) throw invalidSetting(`defaultAnnotations["${key}"]`, value, problem);
+  const { extraClass, extraIngressClasses } = extraContext;
+  const own = extraClass === undefined ? defaults : (extraIngressClasses?.[extraClass]?.defaultAnnotations ?? {});
+  const setting = `${extraClass === undefined ? '' : `extraIngressClasses.${extraClass}.`}defaultAnnotations`;
+  const inherited = Object.keys(defaults).filter((key) => !Object.hasOwn(own, key));
+  for (const [key, value] of Object.entries(defaults).filter(([one]) => !inherited.includes(one))) {
+    // Of two names for one annotation, the general one could win.
+    const general = inherited.find((other) => rowOfKey(other) === rowOfKey(key));
+    const problem = general
+      ? `the general defaults have it as ${general}; use that name`
+      : problemOf(key, value, extraContext);
+    if (problem) throw invalidSetting(`${setting}["${key}"]`, value, problem);
   }
 }
 

@@ -4,6 +4,7 @@ import { isIp } from 'rendergate';
 import type { Rank } from '../common/cells.js';
 import { namespaceOf, ownerOf } from '../common/claims.js';
 import { DEFAULTS } from '../common/declared-settings.js';
+import { cellsOfClass, isInternal } from '../common/extra-classes.js';
 import { listOf } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
 import { bitsOf } from '../common/ip-address.js';
@@ -13,8 +14,8 @@ export type ServiceName = { namespace: string; name: string };
 
 /** What this module reads of the cells of Ingresses. Their own declarations have to fit it. */
 interface IngressUses {
-  plan: { isPrivate?: true; hosts: { host: string }[] };
-  'canary-plan': { backends: { service: string }[]; routes: { index: number; key: string }[] };
+  plan: { extraClass?: string; isPrivate?: true; hosts: { host: string }[] };
+  'canary-plan': { extraClass?: string; backends: { service: string }[]; routes: { index: number; key: string }[] };
   'client-auth': { policy: { verify: string } };
   route: Rank;
   host: Rank;
@@ -107,9 +108,12 @@ function servicesAt(reader: Reader, host: string): ServiceName[] {
   });
 }
 
-/** Whether the Service is served, and only behind access rules. */
+/** Whether the Service is served, and only behind access rules, or is the address of an internal class. */
 function isPrivate(reader: Reader, { namespace, name }: ServiceName): boolean {
-  const { shared, resources } = reader;
+  const { shared, resources, extraContext } = reader;
+  const classes = Object.values(extraContext.extraIngressClasses ?? {});
+  if (!isInternal(extraContext) && classes.some((one) => one.internal !== false && one.publishService === name))
+    return true;
   const hasPrivateRoute = shared.select('routes', 'private-service', `${namespace}/${name}`) !== undefined;
   if (!hasPrivateRoute && !shared.select('routing', 'private-namespace', namespace)) return false;
   if (shared.select('routes', 'public-service', `${namespace}/${name}`)) return false;
@@ -123,16 +127,17 @@ function isPrivate(reader: Reader, { namespace, name }: ServiceName): boolean {
 }
 
 /** For each way in which an Ingress serves the Service, whether it is private. */
-function usesByIngress({ shared }: Reader, { namespace, name }: ServiceName, service: string): boolean[] {
+function usesByIngress(reader: Reader, { namespace, name }: ServiceName, service: string): boolean[] {
+  const key = `${namespace}/${name}`;
+  const plan = reader.shared.select('routing', 'plan', key);
+  const canary = plan ? undefined : reader.shared.select('routing', 'canary-plan', key);
+  const shared = cellsOfClass(reader.shared, (plan ?? canary)?.extraClass);
   const isClosed = (ingress: string, host: string): boolean =>
     shared.select('routing', 'plan', ingress)?.isPrivate === true ||
     shared.select('routing', 'client-auth', `${namespace} ${host}`)?.policy.verify === 'on';
-  const key = `${namespace}/${name}`;
-  const plan = shared.select('routing', 'plan', key);
   if (plan) return plan.hosts.length > 0 ? plan.hosts.map(({ host }) => isClosed(key, host)) : [isClosed(key, '*')];
 
   // A canary has the rules of its main Ingress.
-  const canary = shared.select('routing', 'canary-plan', key);
   return (canary?.routes ?? []).flatMap(({ index, key: route }) => {
     if (canary?.backends[index]?.service !== service) return [];
     const host = route.replace(/^=|\/.*/g, '');

@@ -45,6 +45,9 @@ interface Claim {
 export interface Shared {
   publish<C extends AnyCell>(cell: C, key: string, value: Published<C>, options?: Claim): void;
   unique(cell: string, key: string, text: SafeText): void;
+  partition(name: string | undefined): void;
+  /** Only the result of `cellsOfClass` has it. */
+  ofMainClass?: Shared;
   select<G extends Group, C extends Cell<G>>(group: G, cell: C, key: string): Cells[G][C] | undefined;
   selectValues<G extends Group, C extends Cell<G>>(group: G, cell: C): readonly Cells[G][C][];
   count<G extends Group>(group: G, cell: Cell<G>): number;

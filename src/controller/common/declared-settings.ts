@@ -78,6 +78,18 @@ export interface DeclaredSettings {
   >;
   zoneAwareRouting?: boolean;
   sharedGateway?: string;
+  extraIngressClasses?: Record<
+    string,
+    {
+      bind?: { http?: string[]; https?: string[]; offloaded?: string[] };
+      internal?: boolean;
+      publishService?: string;
+      publishedAddresses?: { ip?: string; hostname?: string }[];
+      defaultCertificate?: string;
+      defaultAnnotations?: Record<string, string>;
+      sharedGateway?: string;
+    }
+  >;
   gateway?: {
     bindAddresses?: string[];
     podPorts?: { min?: number; max?: number };
@@ -170,6 +182,7 @@ export const DEFAULTS = {
   jwtProviders: { '*': { audienceClaim: 'aud' } },
   zoneAwareRouting: false,
   sharedGateway: '',
+  extraIngressClasses: { '*': { internal: true } },
   gateway: {
     bindAddresses: ['*'],
     podPorts: { min: 20000, max: 29999 },

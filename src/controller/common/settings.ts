@@ -6,6 +6,8 @@ export type Directives = Record<string, string | number | boolean | null>;
 
 /** The settings were checked against their table in rendergate.yaml. Templates check only how they fit together. */
 export interface ExtraContext extends DeclaredSettings {
+  /** Set by `classContext`: the entry of `extraIngressClasses` whose settings these are. */
+  extraClass?: string;
   /** Set by `rendergate upgrade-check`: the release whose defaults the install still has. */
   upgradeFrom?: string;
   /** Set by `review` and `diff`: put every owner without a creation time in the list of adopted hosts. */

@@ -1,7 +1,10 @@
 import type { Traffic, TrafficFault } from 'rendergate';
+import type { ExtraContext } from './settings.js';
 
-/** The entry point of all Ingresses. */
-export const INGRESS_ENTRY_POINT = 'Ingress';
+/** Each address of Ingresses is an entry point. */
+export function ingressEntryPoint({ extraClass }: ExtraContext): string {
+  return extraClass === undefined ? 'Ingress' : `IngressClass ${extraClass}`;
+}
 
 /** Each port of a Gateway is an entry point. */
 export function gatewayEntryPoint(namespace: string, name: string, port: number): string {

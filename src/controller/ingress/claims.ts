@@ -1,3 +1,4 @@
+import { extraClassNames, inClass } from '../common/extra-classes.js';
 import { type Instance, objectKey } from '../common/instance.js';
 import type { IngressPlan, PathRule } from './types.js';
 
@@ -14,6 +15,21 @@ export function isStringPrefix({ exact, path }: Pick<PathRule, 'exact' | 'path'>
 /** The plan that this Ingress published, or undefined if it belongs to another controller. */
 export function ingressPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'>): IngressPlan | undefined {
   return instance.shared.select('routing', 'plan', objectKey(instance));
+}
+
+/** The instance of an Ingress, with the settings and the cells of its class. */
+export function inOwnClass<T extends Pick<Instance, 'renderSubject' | 'shared' | 'extraContext'>>(instance: T): T {
+  const { renderSubject, shared, extraContext } = instance;
+  if (renderSubject.alias !== 'ingresses' || extraClassNames(extraContext).length === 0) return instance;
+  const plan = ingressPlanOf(instance) ?? shared.select('routing', 'canary-plan', objectKey(instance));
+  return inClass(instance, plan?.extraClass);
+}
+
+/** The same for a component whose text goes into a file of that class. */
+export function inOwnFile<T extends Pick<Instance, 'renderSubject' | 'shared' | 'extraContext'>>(given: T): T {
+  const instance = inOwnClass(given);
+  given.shared.partition(instance.extraContext.extraClass);
+  return instance;
 }
 
 /** The cell that lists the ranks of the Ingresses with rules for a host. */

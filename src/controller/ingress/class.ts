@@ -1,13 +1,15 @@
+import { extraClassNames } from '../common/extra-classes.js';
 import { isName, quote } from '../common/fields.js';
 import { type Instance, objectKey, warn } from '../common/instance.js';
 import type { IngressClass } from '../common/kubernetes.js';
+import type { ExtraContext } from '../common/settings.js';
 import { nearestName } from '../common/spelling.js';
 import { DEFAULT_CLASS } from '../features/host-ownership/adopted-list.js';
 import { CLASS_ANNOTATION, COMPATIBILITY, IMPLEMENTATION_SPECIFIC } from '../values/prefixes.js';
 import type { IngressInstance } from './types.js';
 
-/** The annotations of an IngressClass that change how its Ingresses are served. */
-export type ServedClass = { compatibility: string | null; implementationSpecific: string | null };
+/** The address of an IngressClass, and the annotations that change how its Ingresses are served. */
+export type ServedClass = { extraClass?: string; compatibility: string | null; implementationSpecific: string | null };
 
 declare module '../common/cells.js' {
   interface Cells {
@@ -24,9 +26,26 @@ const MAX_TYPING_ERRORS = 2;
 
 type ClassInstance = Pick<Instance<IngressClass>, 'item' | 'renderSubject' | 'shared' | 'extraContext'>;
 
+/**
+ * Undefined for the class of another controller. An extra class has a controller name of its own, so that its Ingresses
+ * never get the main address while a server lacks its settings, as during an upgrade or after a rollback.
+ */
+export function addressOfClass(
+  extraContext: ExtraContext,
+  { metadata, spec }: IngressClass,
+): Pick<ServedClass, 'extraClass'> | undefined {
+  const isMain = spec?.controller === extraContext.controller;
+  const extraClass = extraClassNames(extraContext).find((name) =>
+    isMain ? metadata.name === name : spec?.controller === `${extraContext.controller}/${name}`,
+  );
+  return extraClass === undefined ? (isMain ? {} : undefined) : { extraClass };
+}
+
 export function publishClass({ item, renderSubject: { name }, shared, extraContext }: ClassInstance): void {
-  if (item.spec?.controller !== extraContext.controller) return shared.publish('ingress-class', name, 'foreign');
+  const address = addressOfClass(extraContext, item);
+  if (!address) return shared.publish('ingress-class', name, 'foreign');
   const served = {
+    ...address,
     compatibility: item.metadata.annotations?.[COMPATIBILITY] ?? null,
     implementationSpecific: item.metadata.annotations?.[IMPLEMENTATION_SPECIFIC] ?? null,
   };
@@ -40,7 +59,7 @@ export function classKeysOf({
   renderSubject,
   extraContext,
 }: Pick<Instance, 'item' | 'renderSubject' | 'extraContext'>): string[] {
-  if ((item as IngressClass).spec?.controller !== extraContext.controller) return [];
+  if (!addressOfClass(extraContext, item)) return [];
   return isDefault(item) ? [renderSubject.name, DEFAULT_CLASS] : [renderSubject.name];
 }
 
@@ -71,10 +90,10 @@ export function reportUnclaimed(instance: IngressInstance): void {
   const annotated = item.metadata.annotations?.[CLASS_ANNOTATION];
   const classes = resources.ingressclasses.list();
   if (classes.some((one) => (annotated ? one.metadata.name === annotated : isDefault(one)))) return;
-  const own = classes
-    .filter(({ spec }) => spec?.controller === extraContext.controller)
-    .map((one) => one.metadata.name);
-  const intended = annotated ? nearestName(String(annotated).toLowerCase(), own, MAX_TYPING_ERRORS) : own[0];
+  const own = classes.filter((one) => addressOfClass(extraContext, one)).map((one) => one.metadata.name);
+  // Only the author knows whether the Ingress is meant to be public.
+  const choices = extraClassNames(extraContext).length > 0 && own.length > 1 ? own.join(' or ') : own[0];
+  const intended = annotated ? nearestName(String(annotated).toLowerCase(), own, MAX_TYPING_ERRORS) : choices;
   if (intended === undefined) return;
   const message = annotated
     ? `IngressClass ${quote(annotated)} not found, so it is not served; set ${CLASS_ANNOTATION} to ${intended}`
@@ -89,6 +108,15 @@ export function usesNginx(instance: IngressInstance): boolean {
     warn(instance, 'UnknownCompatibility', `its class has ${COMPATIBILITY}: ${quote(value)}; expected "ingress-nginx"`);
   }
   return value === 'ingress-nginx';
+}
+
+/** Whether a class at this address opts in to ingress-nginx compatibility. That also changes its frontend. */
+export function hasCompatibleClass({ resources, extraContext }: Pick<Instance, 'resources' | 'extraContext'>): boolean {
+  return resources.ingressclasses.list().some((one) => {
+    const address = addressOfClass(extraContext, one);
+    const isHere = address !== undefined && address.extraClass === extraContext.extraClass;
+    return isHere && one.metadata.annotations?.[COMPATIBILITY] === 'ingress-nginx';
+  });
 }
 
 function isDefault(ingressClass: IngressClass): boolean {

@@ -94,6 +94,7 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   }
 
   const plan: IngressPlan = { ...rules, certificates, rank };
+  if (instance.extraContext.extraClass) plan.extraClass = instance.extraContext.extraClass;
   if (aliases.length > 0) plan.aliases = aliases;
   if (settings.blocked) plan.blocked = true;
   if (settings.blocked || accessSettings(settings).length > 0) plan.restricted = true;

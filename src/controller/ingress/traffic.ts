@@ -1,9 +1,10 @@
 // Declares the hosts and routes of an Ingress, for traffic impacts and `explain --url`.
 import type { RefusedRequests, TrafficRoute } from 'rendergate';
+import { isInternal } from '../common/extra-classes.js';
 import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { literalPrefix } from '../common/regex.js';
-import { INGRESS_ENTRY_POINT as entryPoint } from '../common/traffic.js';
+import { ingressEntryPoint } from '../common/traffic.js';
 import { isChallengePath, parsePath } from '../common/url-paths.js';
 import { declaredReach } from '../features/host-ownership/reservations.js';
 import { reservesAllHosts } from '../features/host-ownership/settings.js';
@@ -12,7 +13,7 @@ import { entriesOf, overlapping, requiresProtection } from '../features/required
 import { isLeftToRoutes } from '../features/shared-gateway/cells.js';
 import type { BackendRoute } from '../policy/protection.js';
 import { backendNameAt, ingressPlanOf, isStringPrefix, routeKey } from './claims.js';
-import { servedAliases } from './hosts/aliases.js';
+import { redirectBackend, servedAliases } from './hosts/aliases.js';
 import { matchOf } from './paths/path-types.js';
 import { activeRoutes, defaultHosts } from './paths/route-patterns.js';
 import { ADD_SLASH, slashEntries } from './paths/trailing-slash.js';
@@ -25,8 +26,8 @@ type Reader = Pick<IngressInstance, 'item' | 'renderSubject' | 'shared' | 'traff
 /** Each host has its own table, like a listener: its requests do not fall back to a wildcard. */
 export function declareIngress(given: Reader, plan: IngressPlan | undefined): void {
   if (!plan) return;
-  const route = (record: TrafficRoute): void => given.traffic.route({ ...record, ...declaredReach(given, record) });
-  const instance = reservesAllHosts(given.extraContext) ? { ...given, traffic: { ...given.traffic, route } } : given;
+  const instance = withReach(given);
+  const entryPoint = ingressEntryPoint(given.extraContext);
   const { traffic, shared } = instance;
   const { rank } = plan;
   const hasHttp3 = (host: string, site = host): true | undefined => {
@@ -51,7 +52,8 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
     traffic.listener(
       redirect ? { ...listener, table: name } : { ...listener, table: host, aliasOf: host, refused: listed.get(name) },
     );
-    if (redirect) traffic.route(defaultRoute(name, `redirect:${name}`, 'metadata.annotations'));
+    if (redirect)
+      traffic.route(defaultRoute(entryPoint, name, redirectBackend(name, plan.extraClass), 'metadata.annotations'));
   }
   const fields = fieldsOf(instance, plan);
   const needsTls = tlsTestOf(instance);
@@ -60,7 +62,7 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
   const defaultField = plan.implicitFallback ? 'metadata.annotations' : 'spec.defaultBackend';
   for (const host of defaultHosts(plan)) {
     const winner = host === '*' ? shared.select('routing', 'route', '=*') : shared.select('routing', 'host', host);
-    const record = defaultRoute(host, backendNameAt(plan, plan.fallback ?? 0), defaultField);
+    const record = defaultRoute(entryPoint, host, backendNameAt(plan, plan.fallback ?? 0), defaultField);
     if (winner === rank)
       traffic.route({
         ...record,
@@ -69,7 +71,18 @@ export function declareIngress(given: Reader, plan: IngressPlan | undefined): vo
       });
   }
   for (const host of unroutedHosts(instance, plan))
-    traffic.route(defaultRoute(host, unroutedBackend(rank), 'metadata.annotations'));
+    traffic.route(defaultRoute(entryPoint, host, unroutedBackend(rank), 'metadata.annotations'));
+}
+
+/** The instance whose routes say who can reach them. */
+function withReach(given: Reader): Reader {
+  const { extraContext, traffic } = given;
+  const isReserving = reservesAllHosts(extraContext);
+  const internal = isInternal(extraContext) && { isInternal: true };
+  if (!isReserving && !internal) return given;
+  const route = (record: TrafficRoute): void =>
+    traffic.route({ ...record, ...(isReserving && declaredReach(given, record)), ...internal });
+  return { ...given, traffic: { ...traffic, route } };
 }
 
 /** All that the Ingress asks for, also those that others have won. */
@@ -118,7 +131,7 @@ function tlsTestOf({ item }: Reader): TlsTest {
   return (host) => (host !== '*' && (names.has(host) || names.has('*') || names.has(wildcardOf(host)))) || undefined;
 }
 
-function defaultRoute(host: string, name: string, field: string): TrafficRoute {
+function defaultRoute(entryPoint: string, host: string, name: string, field: string): TrafficRoute {
   return { entryPoint, table: host, host, path: '/', pathType: 'default', field, backends: [{ name }] };
 }
 
@@ -129,6 +142,7 @@ export function pathTypeOf(route: Pick<PathRule, 'exact' | 'path'>): TrafficRout
 
 function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, string>, needsTls: TlsTest): void {
   const { traffic, shared } = instance;
+  const entryPoint = ingressEntryPoint(instance.extraContext);
   for (const rule of [...plan.hosts, ...(plan.challenges ?? [])]) {
     const { host, routes } = rule;
     // The frontend finds a challenge by the request's own host, whichever table that has.
@@ -169,7 +183,7 @@ function declareSlashEntries(instance: Reader, plan: IngressPlan, fields: Map<st
   const entries = slashEntries(instance, plan);
   for (const { host, path, backend, route } of entries) {
     traffic.route({
-      entryPoint,
+      entryPoint: ingressEntryPoint(instance.extraContext),
       table: host,
       host,
       path,

@@ -16,6 +16,8 @@ export type IngressPlan = {
   /** The paths of ACME solvers. Unlike `hosts`, they claim no host. */
   challenges?: { host: string; routes: PathRule[] }[];
   certificates: { file: string; hosts: string[]; isDefault?: boolean }[];
+  /** Unset at the main address. */
+  extraClass?: string;
   /** The index of the default backend in `backends`. */
   fallback: number | null;
   /**

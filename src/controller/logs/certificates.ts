@@ -1,5 +1,6 @@
 import { type Instance, objectKey } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
+import { isDefaultCertificate } from '../tls/certificates.js';
 import { leafOf } from '../tls/secret.js';
 
 /** As many as a public CA puts into one certificate. */
@@ -12,7 +13,7 @@ export function expiryEntries(
 ): [string, number][] {
   const { item, shared, extraContext } = instance;
   const secret = objectKey(instance);
-  const isUsed = secret === extraContext.defaultCertificate || shared.select('routing', 'secret', secret);
+  const isUsed = isDefaultCertificate(extraContext, secret) || shared.select('routing', 'secret', secret);
   const leaf = isUsed ? leafOf(item.data) : undefined;
   if (!leaf) return [];
   const hosts = leaf.names.filter((name) => HOST.test(name)).slice(0, MAX_HOSTS);

@@ -62,7 +62,7 @@ function shippedFields(logged: Logged): Fields {
     bytes_received: number('%U', MAX_NUMBER),
     bytes_sent: number('%B', MAX_NUMBER),
     endpoint: variable(endpoint()),
-    frontend: quoted('%f', 16),
+    frontend: quoted('%f', 60),
     backend: quoted('%b', MAX_BACKEND_NAME),
     reason: sample(reason, 32),
     termination_state: quoted('%ts', 2),

@@ -1,5 +1,6 @@
 import type { FeatureSnippets, LogFormat, Policy, Target, Upstream } from '../backend/model.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
+import type { ExtraContext } from '../common/settings.js';
 import type { RuleContext } from '../features/feature.js';
 import type { Claimer } from './claims.js';
 
@@ -7,7 +8,7 @@ import type { Claimer } from './claims.js';
 export interface Snippets extends FeatureSnippets {
   // The extension points. They are stable.
   'extra-global': undefined;
-  'extra-frontend': { name: 'http' | 'gateways' };
+  'extra-frontend': { name: 'http' | 'gateways'; ingressClass?: string | undefined };
   'extra-backend': { name: string; object: KubernetesObject; service: Target | undefined };
   'backend-rules': RuleContext & { policy: Policy };
   'backend-status': { status: 403 | 500; isGrpc?: true | undefined };
@@ -46,7 +47,8 @@ export interface Snippets extends FeatureSnippets {
     decidesRetries?: boolean;
   };
   'frontend-client-address': undefined;
-  'frontend-passthrough': { terminates: boolean };
+  'ingress-frontend': { context: ExtraContext; ownLines: string };
+  'frontend-passthrough': { context: ExtraContext };
   'frontend-status-port': undefined;
   'frontend-settings': undefined;
   'frontend-expect': undefined;
@@ -57,9 +59,9 @@ export interface Snippets extends FeatureSnippets {
   'gateway-frontend': undefined;
   'gateway-listener': undefined;
   'gateway-routes': { afterListener?: LogFormat; beforeBackends?: LogFormat };
-  'shared-gateway-host': { mayHaveBackend: boolean };
-  'shared-gateway-choice': { answersProbes: boolean; isHttps: LogFormat };
-  'shared-gateway-routes': { isHttps: LogFormat; ingressBackends: LogFormat };
+  'shared-gateway-host': { context: ExtraContext; mayHaveBackend: boolean };
+  'shared-gateway-choice': { context: ExtraContext; answersProbes: boolean; isHttps: LogFormat };
+  'shared-gateway-routes': { context: ExtraContext; isHttps: LogFormat; ingressBackends: LogFormat };
   'stream-frontend': undefined;
   'gateway-sessions': undefined;
 }

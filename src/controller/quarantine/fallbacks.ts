@@ -9,6 +9,7 @@ import { MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
 import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
 import { EXEMPTION_KEYS } from '../gateway/access/exemptions.js';
 import { isAsRestricted, type Restrictable, restrictionsOf, underStoredPolicies } from '../policy/restrictions.js';
+import { CLASS_ANNOTATION } from '../values/prefixes.js';
 
 interface Revisions<T> {
   stored: T;
@@ -25,10 +26,15 @@ const REFUSED = 'its requests get a 403, because no accepted revision has its ac
 // No Service can have this name, so a configuration that replaces the access rules forwards nothing either.
 const NO_BACKEND = { service: { name: 'quarantined.invalid', port: { number: 80 } } };
 
-export function ingressFallbacks(revisions: Revisions<Ingress>): Fallback[] {
-  const { stored, accepted } = revisions;
+export function ingressFallbacks({ stored, accepted: earlier }: Revisions<Ingress>): Fallback[] {
+  // The earlier class can have another address, such as a public one.
+  const accepted = earlier && classOf(earlier) === classOf(stored) ? earlier : undefined;
   const plain = [stored, ...(accepted ? [accepted] : [])].map((one) => refusingIngress(one, false));
-  return underPolicies(stored, choose(revisions, ingressRoutes, [refusingIngress(stored, true), ...plain]));
+  return underPolicies(stored, choose({ stored, accepted }, ingressRoutes, [refusingIngress(stored, true), ...plain]));
+}
+
+function classOf({ metadata, spec }: Ingress): unknown {
+  return spec?.ingressClassName ?? metadata.annotations?.[CLASS_ANNOTATION];
 }
 
 export function routeFallbacks(revisions: Revisions<HttpRoute>): Fallback[] {

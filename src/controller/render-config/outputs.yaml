@@ -1,14 +1,14 @@
 haproxy.cfg: { kind: haproxy, templateFile: proxy/haproxy.cfg.eta }
-hosts.map: { kind: map, template: "<%~ group('hosts') %>" }
-paths.map: { kind: map, template: "<%~ group('paths') %>" }
-regex.map: { kind: map, template: "<%~ group('regex') %>" }
+hosts.map: { kind: map, repeatFor: extraIngressClasses, template: "<%~ group('hosts', args.key) %>" }
+paths.map: { kind: map, repeatFor: extraIngressClasses, template: "<%~ group('paths', args.key) %>" }
+regex.map: { kind: map, repeatFor: extraIngressClasses, template: "<%~ group('regex', args.key) %>" }
 canary.map: { kind: map, template: "<%~ group('canary') %>" }
 canary-patterns.map: { kind: map, template: "<%~ group('canary-patterns') %>" }
-passthrough.map: { kind: map, template: "<%~ group('passthrough-map') %>" }
+passthrough.map: { kind: map, repeatFor: extraIngressClasses, template: "<%~ group('passthrough-map', args.key) %>" }
 listeners.map: { kind: map, requires: [gateways], template: "<%~ group('gateway-listener-map') %>" }
 httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
-gateway-hosts.map: { kind: map, requires: [gateways], whenAnySetting: [sharedGateway], template: "<%~ group('gateway-hosts-map') %>" }
-gateway-wildcards.map: { kind: map, requires: [gateways], whenAnySetting: [sharedGateway], template: "<%~ group('gateway-wildcards-map') %>" }
+gateway-hosts.map: { kind: map, requires: [gateways], whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway], template: "<%~ group('gateway-hosts-map') %>" }
+gateway-wildcards.map: { kind: map, requires: [gateways], whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway], template: "<%~ group('gateway-wildcards-map') %>" }
 streams.map: { kind: map, requires: [gateways], template: "<%~ group('stream-map') %>" }
 reserved-hosts.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-hosts') %>" }
 reserved-wildcards.map: { kind: map, whenAnySetting: [hostOwnership], template: "<%~ group('reserved-wildcards') %>" }
@@ -19,7 +19,7 @@ log-names.map:
   whenAnySetting: [jsonAccessLog, accessLog, routeMetrics, routeStatuses, ingressNginxMetrics, tracing]
   templateFile: logs/names.map.eta
 tracing.json: { kind: text, whenAnySetting: [tracing], templateFile: logs/tracing.json.eta }
-crt-list.txt: { kind: crtList, templateFile: ingress/tls/crt-list.txt.eta }
+crt-list.txt: { kind: crtList, repeatFor: extraIngressClasses, templateFile: ingress/tls/crt-list.txt.eta }
 crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
 error-pages.lua: { kind: text, onlyIfReferenced: true, templateFile: features/error-pages/error-pages.lua }
 external-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/external-auth/check.lua }

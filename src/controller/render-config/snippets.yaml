@@ -31,6 +31,8 @@ log-unserved: { templateFile: logs/unserved.eta }
 trace-requests: { templateFile: logs/tracing.eta }
 route-metrics: { templateFile: logs/metrics.eta }
 tcp-frontend: { templateFile: tcp/frontend.eta }
+# Once for the main address, and once for each extra class.
+ingress-frontend: { templateFile: proxy/frontend-ingresses.eta }
 # Exists only with the PROXY protocol.
 frontend-status-port: { templateFile: sockets/status-port.eta }
 # Exists only while some host's TLS is passed through.

@@ -72,7 +72,7 @@ export function writeRouteBackends(instance: Instance, printer: Printer<Backend>
 function annotatedOf(instance: Instance, plan: BackendsPlan, hasDefaults = false): Annotated {
   if (plan.blocked) return UNANNOTATED;
   if (plan.isExemptSolver ?? isExemptSolver(instance)) return { settings: {}, policy: { https: { acmeOnly: true } } };
-  const settings = routeSettings(instance, hasDefaults ? defaultRulesOfRoute(instance) : undefined);
+  const settings = routeSettings(instance, hasDefaults ? defaultRulesOfRoute(instance, plan.defaultsOf) : undefined);
   const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));
   return {
     settings,

@@ -5,7 +5,7 @@ import type { Backend } from '../backend/model.js';
 import { listOf } from '../common/fields.js';
 import { includesHost } from '../common/hostnames.js';
 import { asksForLogin, keepsPlainHttp, type LoginRedirect, SSL_REDIRECT } from '../features/https/login.js';
-import { isSharedGateway, SHARED_PORTS } from '../features/shared-gateway/settings.js';
+import { SHARED_PORTS, sharedContextOf } from '../features/shared-gateway/settings.js';
 import { keyOf } from '../gateway/parent-gateway.js';
 import type { BackendsPlan, RouteBackend, RouteInstance, RouteParent, RoutePlan, RouteSite } from './types.js';
 
@@ -16,8 +16,9 @@ export function withLoginRedirects(instance: RouteInstance, parents: RouteParent
   const { extraContext } = instance;
   const places = new Map(
     parents.flatMap(({ gateway, listeners }) => {
-      const isShared = isSharedGateway(extraContext, gateway);
-      const isOff = isShared && extraContext.defaultAnnotations?.[SSL_REDIRECT]?.trim() === 'false';
+      const sharedContext = sharedContextOf(extraContext, gateway);
+      const isShared = sharedContext !== undefined;
+      const isOff = sharedContext?.defaultAnnotations?.[SSL_REDIRECT]?.trim() === 'false';
       return listeners.map(({ id, port, protocol }) => {
         // A load balancer has ended the TLS of an HTTP listener on the shared port for HTTPS.
         const isSecure = protocol === 'HTTPS' || (isShared && port === SHARED_PORTS.https);

@@ -4,7 +4,7 @@ import { intersectHostnames } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { describeProblem, reportProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
-import { isSharedGateway } from '../features/shared-gateway/settings.js';
+import { sharedContextOf } from '../features/shared-gateway/settings.js';
 import { GATEWAY_GROUP } from '../gateway/status/conditions.js';
 import { type ParentNamespaces, routeHostProblems } from '../gateway/hosts/ownership.js';
 import { listenersForRoute } from '../gateway/index/lookup.js';
@@ -88,13 +88,14 @@ export function attach(
   if (allowing.length === 0) {
     return refuse('NotAllowedByListeners', `${parent} does not allow this namespace; check its allowedRoutes`);
   }
+  const sharedContext = sharedContextOf(instance.extraContext, gateway);
   const attached = allowing
     .map(({ id, programmed, hostname = '*' }) => ({
       id,
       programmed,
       hostnames: intersectHostnames(hostname, hostnames),
       ...(access && { access }),
-      ...(isSharedGateway(instance.extraContext, gateway) && { isShared: true as const }),
+      ...(sharedContext && { sharedWith: { extraClass: sharedContext.extraClass } }),
     }))
     .filter((one) => one.hostnames.length > 0);
   if (attached.length === 0) {

@@ -1,5 +1,4 @@
 import { sortBy } from 'rendergate';
-import { defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { listOf, parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
@@ -27,7 +26,7 @@ import { attach, withListeners } from './parents.js';
 import { readRouteRules } from './rules.js';
 import { publishServiceUses } from './service-uses.js';
 import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
-import { isExemptFromParents, sitesOf, sitesWithinCopies, withVerification } from './sites.js';
+import { isExemptFromParents, sharedDefaultsOf, sitesOf, sitesWithinCopies, withVerification } from './sites.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
 import type {
   Attachment,
@@ -60,8 +59,8 @@ export function publishRoute(
   const hostnames = readHostnames(instance.item.spec?.hostnames, findings.rejection);
   const parents = withListeners(instance, servedParents, hostnames ?? ['*']);
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
-  const isShared = attachments.some(({ listeners }) => listeners.some((one) => one.isShared));
-  const offered = isShared ? defaultRulesOfRoute(instance) : undefined;
+  const sharedRules = sharedDefaultsOf(instance, attachments, findings.unresolved);
+  const offered = sharedRules?.rules;
   const isExemptSolver = isExemptFromParents(instance, parents, offered !== undefined) || undefined;
   const defaults = isExemptSolver ? undefined : offered;
   const access = checkRouteAccess(instance, defaults);
@@ -73,7 +72,7 @@ export function publishRoute(
   const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
   const ownSites = sitesOf(instance, [...listeners.values()], {
     isExempt: isExemptSolver,
-    hasDefaults: defaults !== undefined,
+    defaults: defaults && sharedRules,
   });
   const ranked = hostnames ? withPrecedence(withVerification(instance, parents, ownSites), parents, hostnames) : [];
   const hasFilter = listOf(instance.item.spec?.rules).some(hasAccessFilter);
@@ -101,6 +100,7 @@ export function publishRoute(
     const { ifResolved, ...rules } = readRouteRules(instance, findings, access);
     const optional = {
       ...(users && { users }),
+      ...(sharedRules?.extraClass && { defaultsOf: sharedRules.extraClass }),
       ...(blocked && { blocked }),
       ...(isExemptSolver && { isExemptSolver }),
       ...(loginRedirects && { loginRedirects }),

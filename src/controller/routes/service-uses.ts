@@ -22,7 +22,7 @@ export function publishServiceUses(instance: RouteInstance, parents: RouteParent
   const mayHaveRules = Object.keys(item.metadata.annotations ?? {}).length > 0 || extraContext.externalAuth?.global;
   const isPrivateByDefault =
     plan.sites.some(({ hasDefaults }) => hasDefaults) &&
-    keepsPrivate(instance, routeSettings(instance, defaultRulesOfRoute(instance)));
+    keepsPrivate(instance, routeSettings(instance, defaultRulesOfRoute(instance, plan.defaultsOf)));
   const isPrivate =
     (Boolean(mayHaveRules) && keepsPrivate(instance, routeSettings(instance))) ||
     plan.sites.every(

@@ -1,5 +1,7 @@
 // The hostnames on listeners at which a route is served, each with the copy of the backends that it leads to.
+import { toJson } from 'rendergate';
 import { accessAnnotationKeys } from '../annotations/access.js';
+import { type DefaultRules, defaultRulesOfRoute } from '../annotations/default-rules.js';
 import { isAcmeSolver } from '../common/acme-solver.js';
 import type { RouteProblem } from '../common/problems.js';
 import { requiresProtection } from '../features/required-protection/entries.js';
@@ -23,24 +25,64 @@ export function isExemptFromParents(instance: RouteInstance, parents: RouteParen
   );
 }
 
+/** The default access rules that a route gets on shared Gateways. */
+interface SharedDefaults {
+  rules: DefaultRules;
+  /** The class that they come from. */
+  extraClass: string | undefined;
+  /** The classes that have these rules, and those that have other ones. */
+  same: (string | undefined)[];
+  differing: (string | undefined)[];
+}
+
+/** A route has one set of them, that of its first such parent. Where another set is due, it refuses all requests. */
+export function sharedDefaultsOf(
+  instance: RouteInstance,
+  attachments: Attachment[],
+  unresolved: RouteProblem[],
+): SharedDefaults | undefined {
+  const shared = attachments.flatMap(({ listeners }) => listeners).flatMap(({ sharedWith }) => sharedWith ?? []);
+  const all = [...new Set(shared.map(({ extraClass }) => extraClass))].flatMap((extraClass) => {
+    const rules = defaultRulesOfRoute(instance, extraClass);
+    return rules ? { rules, extraClass } : [];
+  });
+  const [first] = all;
+  if (!first) return undefined;
+  const classesWith = (isSame: boolean): SharedDefaults['same'] =>
+    all.filter(({ rules }) => (toJson(rules) === toJson(first.rules)) === isSame).map(({ extraClass }) => extraClass);
+  const differing = classesWith(false);
+  if (differing.length > 0) {
+    const cause = 'its shared Gateways have different default access rules, so all but the first answer 403';
+    unresolved.push({
+      field: 'spec.parentRefs',
+      reason: 'UnsupportedValue',
+      message: `${cause}; use one route for each`,
+    });
+  }
+  return { ...first, same: classesWith(true), differing };
+}
+
 /** @param isExempt The result of `isExemptFromParents`. */
 export function sitesOf(
   instance: RouteInstance,
   listeners: Attachment['listeners'],
-  { isExempt = false, hasDefaults = false } = {},
+  { isExempt = false, defaults }: { isExempt?: boolean | undefined; defaults?: SharedDefaults | undefined } = {},
 ): RouteSite[] {
   const { namespace } = instance.renderSubject;
   return listeners
     .filter(({ programmed }) => programmed)
-    .flatMap(({ id, hostnames, identity, access = [], isShared }) =>
+    .flatMap(({ id, hostnames, identity, access = [], sharedWith }) =>
       hostnames.map((hostname) => {
-        const restrictedBy = isExempt ? [] : restrictingParents(access, namespace, [hostname]);
+        const isIn = (classes: SharedDefaults['same'] = []): boolean =>
+          sharedWith !== undefined && classes.includes(sharedWith.extraClass);
+        const ofParents = isExempt ? [] : restrictingParents(access, namespace, [hostname]);
+        const restrictedBy = isIn(defaults?.differing) ? [FURTHER_PARENTS] : ofParents;
         return {
           listener: id,
           hostname,
           ...(identity && { identity }),
           ...(restrictedBy.length > 0 && { restrictedBy }),
-          ...(hasDefaults && isShared && { hasDefaults: true as const }),
+          ...(isIn(defaults?.same) && { hasDefaults: true as const }),
         };
       }),
     );

@@ -26,6 +26,8 @@ export type RoutePlan = {
   /** The only backend answers 403. */
   blocked?: true;
   users?: UsersSource;
+  /** The extra class whose default access rules it gets. */
+  defaultsOf?: string;
   /** It is an ACME solver that the rules of its parents and the default rules leave out, so it takes only challenges. */
   isExemptSolver?: true;
   /** Set if it may ask for a password or a login over plain HTTP: the different redirects of its Gateways. `null` turns them off. */
@@ -35,7 +37,7 @@ export type RoutePlan = {
 /** The part of a plan that the backends need. It has no listeners, so a new one does not run them. */
 export type BackendsPlan = Pick<
   RoutePlan,
-  'rank' | 'backends' | 'blocked' | 'users' | 'isExemptSolver' | 'loginRedirects'
+  'rank' | 'backends' | 'blocked' | 'users' | 'defaultsOf' | 'isExemptSolver' | 'loginRedirects'
 > & {
   /** One for each copy of the backends. */
   sites: Copy[];
@@ -120,7 +122,8 @@ export type Attachment = {
     identity?: ClientIdentity;
     access?: ParentAccess[];
     /** It belongs to the shared Gateway, or to a ListenerSet of that. */
-    isShared?: true;
+    /** The Ingresses whose address it has. */
+    sharedWith?: { extraClass: string | undefined };
   }[];
   refusal?: RouteProblem;
   /** Names the listeners or hostnames on which the route is accepted but not served. */

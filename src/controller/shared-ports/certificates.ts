@@ -2,9 +2,10 @@
 // and each object writes its own lines of crt-list.txt.
 import type { Rank } from '../common/cells.js';
 import { rankOf } from '../common/claims.js';
+import { inClass } from '../common/extra-classes.js';
 import { type Instance, objectKey, type PlanReader } from '../common/instance.js';
 import { hostScore } from '../features/host-ownership/reservations.js';
-import { isSharedGateway, SHARED_PORTS } from '../features/shared-gateway/settings.js';
+import { isSharedGateway, SHARED_PORTS, sharedContextOf } from '../features/shared-gateway/settings.js';
 import { keptHostsOf } from '../gateway/hosts/kept-hosts.js';
 import { matchesName } from '../gateway/listeners/listeners.js';
 import { keyOf } from '../gateway/parent-gateway.js';
@@ -20,6 +21,14 @@ interface SecureListener {
   entries: CrtListEntry[];
 }
 
+/** The instance of a Gateway or a ListenerSet, in the class whose address it has. */
+export function inSharingClass<T extends Pick<Instance, 'renderSubject' | 'shared' | 'extraContext'>>(instance: T): T {
+  const { renderSubject, shared, extraContext } = instance;
+  const isGateway = renderSubject.alias === 'gateways';
+  const gateway = isGateway ? renderSubject : shared.select('routing', 'listener-set', objectKey(instance))?.parent;
+  return inClass(instance, gateway && sharedContextOf(extraContext, gateway)?.extraClass);
+}
+
 export function offerCertificates(instance: Instance): void {
   const { shared } = instance;
   const rank = ownRank(instance);
@@ -33,7 +42,7 @@ export function offerCertificates(instance: Instance): void {
   const listeners = secureListeners(instance);
   for (const { listener, entries } of listeners) {
     const { id, hostname = '*', programmed } = listener;
-    shared.publish('listener', hostname, true);
+    shared.publish('https-listener', hostname, true);
     if (!programmed) continue;
     const selected = entries.filter(({ host }) => selects(listeners, host) === listener);
     for (const [name, own] of Map.groupBy(selected, ({ host }) => host)) {

@@ -3,7 +3,7 @@ import { unique } from 'rendergate';
 import { isAcmeSolver } from '../common/acme-solver.js';
 import { ownerOf } from '../common/claims.js';
 import { type Instance, objectKey, warn } from '../common/instance.js';
-import { gatewayEntryPoint, INGRESS_ENTRY_POINT } from '../common/traffic.js';
+import { gatewayEntryPoint, ingressEntryPoint } from '../common/traffic.js';
 import {
   mayBeOffloaded,
   SHARED_PORTS,
@@ -12,7 +12,7 @@ import {
 } from '../features/shared-gateway/settings.js';
 import { backendsPlanOf, routePlanOf } from '../routes/cells.js';
 import type { RouteMatch, RouteSite } from '../routes/types.js';
-import { sharedSocket } from './sockets.js';
+import { classMark, HTTPS_MARK, sharedSocket } from './sockets.js';
 
 /** Requests that the frontend of the Ingresses gives to the shared Gateway. `host` can be a wildcard. */
 interface Handoff {
@@ -32,7 +32,8 @@ export function publishSharedHosts(instance: Instance): void {
   const { shared, renderSubject } = instance;
   if (renderSubject.alias === 'gateways') {
     const isOffloaded = mayBeOffloaded(instance.extraContext) || undefined;
-    if (shared.select('gateways', 'shared-gateway', objectKey(instance)))
+    const key = objectKey(instance);
+    if (key === instance.extraContext.sharedGateway && shared.select('gateways', 'shared-gateway', key))
       declareHandoff(instance, { host: '*', isOffloaded });
     return;
   }
@@ -49,7 +50,18 @@ export function publishSharedHosts(instance: Instance): void {
   for (const [ingress, hosts] of [...waiting].slice(0, MAX_WARNINGS)) warnOfIngress(instance, ingress, hosts);
 }
 
-export function handoffsOf(instance: Instance): Handoff[] {
+/** The keys of a route in gateway-hosts.map, and with a "*" in front those in gateway-wildcards.map. */
+export function gatewayKeysOf(instance: Instance): string[] {
+  const mark = classMark(instance.extraContext);
+  return [
+    ...handoffsOf(instance).map(({ host, path, table }) =>
+      path === undefined ? host + mark : `${table}@${host}${path}`,
+    ),
+    ...forwardedHosts(instance).map((host) => host + mark + HTTPS_MARK),
+  ];
+}
+
+function handoffsOf(instance: Instance): Handoff[] {
   const hosts = namedHosts(instance);
   if (hosts.length === 0) return [];
   if (isAcmeSolver(instance)) return challengesOf(instance);
@@ -72,7 +84,7 @@ function hasNoCondition({ regex, method, headers = [], query = [] }: RouteMatch)
 }
 
 /** The names whose requests go to port 443 if a trusted proxy has ended their TLS. */
-export function forwardedHosts(instance: Instance): string[] {
+function forwardedHosts(instance: Instance): string[] {
   if (!trustsForwardedScheme(instance.extraContext)) return [];
   const hosts = namedHosts(instance, ['https']);
   return hosts.length === 0 || isAcmeSolver(instance) ? [] : hosts;
@@ -122,7 +134,7 @@ function declareHandoff({ traffic, extraContext }: Instance, handoff: Handoff): 
     http: gatewayEntryPoint(namespace, name, SHARED_PORTS.http),
     https: gatewayEntryPoint(namespace, name, SHARED_PORTS.https),
   };
-  traffic.handoff({ entryPoint: INGRESS_ENTRY_POINT, ...handoff, to });
+  traffic.handoff({ entryPoint: ingressEntryPoint(extraContext), ...handoff, to });
 }
 
 function warnOfIngress(instance: Instance, ingress: string, hosts: string[]): void {

@@ -15,3 +15,14 @@ export function sharedSocket(extraContext: ExtraContext, scheme: keyof typeof SH
 export function sharedSocketOf(extraContext: ExtraContext, isHttps: SafeText): SafeText {
   return text`${isHttps},iif(${sharedSocket(extraContext, 'https')},${sharedSocket(extraContext, 'http')})`;
 }
+
+/** The key of a host in the maps that all shared Gateways have in common. No request has a host with a capital letter. */
+export function classMark({ extraClass }: ExtraContext): string {
+  return extraClass === undefined ? '' : `/Class/${extraClass}`;
+}
+
+/** The sample with the key of a request's host. */
+export function hostKeyOf(extraContext: ExtraContext, mark = ''): SafeText {
+  const suffix = classMark(extraContext) + mark;
+  return suffix === '' ? text`var(txn.host)` : text`var(txn.host),concat(${suffix})`;
+}

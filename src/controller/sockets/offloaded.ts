@@ -1,5 +1,6 @@
 // Requests whose TLS has ended at a load balancer that adds no HTTP header. Only the port shows that they were HTTPS.
 import { type SafeText, text } from 'rendergate';
+import { className } from '../common/extra-classes.js';
 import type { IpFamily } from '../common/ip-family.js';
 import type { ExtraContext } from '../common/settings.js';
 import { join } from '../backend/words.js';
@@ -11,7 +12,8 @@ import { addressesOf, portsOf } from './ports.js';
 /** Whole bind lines. With the name `http`, an old worker hands their requests over, and its PROXY header keeps the port. */
 export function offloadedBinds(extraContext: ExtraContext, ipFamily: IpFamily): SafeText {
   const { offloaded, options } = proxySettings(extraContext).bind;
-  const binds = offloaded.map((address) => text`${bindLines(address, ipFamily, ['name', 'http', ...options])}\n`);
+  const words = ['name', className(extraContext, 'http'), ...options];
+  const binds = offloaded.map((address) => text`${bindLines(address, ipFamily, words)}\n`);
   return join(binds, text``);
 }
 

@@ -1,9 +1,10 @@
 import { lines, type SafeText, text } from 'rendergate';
+import { classContexts, className } from '../common/extra-classes.js';
 import type { IpFamily } from '../common/ip-family.js';
 import type { ExtraContext } from '../common/settings.js';
 import { bindLines, wholeLines } from '../settings/directives.js';
 import { proxySettings } from '../settings/proxy.js';
-import { isTcpAddress, sharedBindLines } from './private-sockets.js';
+import { ingressSocket, isTcpAddress, sharedBindLines } from './private-sockets.js';
 
 type PortName = 'http' | 'https' | 'status';
 
@@ -17,7 +18,7 @@ export function addressesOf(extraContext: ExtraContext): Record<PortName | 'offl
 
 /** The ports for Ingresses and the status. HAProxy accepts a second bind line for one, and the kernel then splits its connections. */
 export function boundPorts(extraContext: ExtraContext): Set<number> {
-  return portsOf(Object.values(addressesOf(extraContext)).flat());
+  return portsOf(classContexts(extraContext).flatMap((context) => Object.values(addressesOf(context)).flat()));
 }
 
 export function portsOf(addresses: string[]): Set<number> {
@@ -45,10 +46,10 @@ export function portBinds(
   const shared = hasPrivateSocket ? addresses.findIndex(isTcpAddress) : -1;
   // The name tells the rules that a connection can be handed over.
   const optionsOf = (address: string): string[] =>
-    hasPrivateSocket && isTcpAddress(address) ? ['name', name, ...options] : options;
+    hasPrivateSocket && isTcpAddress(address) ? ['name', className(extraContext, name), ...options] : options;
   const linesOf = (address: string, at: number): SafeText =>
     at === shared
-      ? sharedBindLines(extraContext, name, address, ipFamily, optionsOf(address))
+      ? sharedBindLines(extraContext, ingressSocket(extraContext, name), address, ipFamily, optionsOf(address))
       : bindLines(address, ipFamily, optionsOf(address));
   const binds = wholeLines(lines(addresses.map(linesOf)));
   const declared = declaredPortBinds(extraContext, name, (host, port) =>
@@ -67,6 +68,8 @@ export function declaredPortBinds(
   name: PortName,
   linesOf: (address: string, port: SafeText) => SafeText,
 ): SafeText {
+  // The Service of an extra class names its ports by number.
+  if (extraContext.extraClass !== undefined) return text``;
   const host = hostOf(addressesOf(extraContext)[name][0]);
   const ports = [...boundPorts(extraContext)];
   if (host === undefined || ports.length > MAX_COMPARED_PORTS) return text``;

@@ -25,6 +25,11 @@ export function gatewaySocket({ name, podPort }: { name: string; podPort: number
   return `${podPort}-${sha256(`${protocol} ${name}`).slice(0, 12)}`;
 }
 
+/** The private socket of a port of the Ingresses. */
+export function ingressSocket({ extraClass }: ExtraContext, port: string): string {
+  return extraClass === undefined ? port : gatewaySocket({ name: extraClass, podPort: 0 }, port);
+}
+
 /** Leads to the frontend "status" while another one has its port. No Gateway has the port 0. */
 function statusSocket(): string {
   return gatewaySocket({ name: 'status', podPort: 0 }, 'HTTP');

@@ -1,7 +1,9 @@
 import { identifier, isoTime, sha256 } from 'rendergate';
+import { inEachClass } from '../common/extra-classes.js';
 import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
-import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
+import type { ExtraContext } from '../common/settings.js';
+import { ingressEntryPoint } from '../common/traffic.js';
 import { candidateOf, CLOCK_SKEW_MS, defectsOf } from './certificate-choice.js';
 import {
   bundleOf,
@@ -17,11 +19,21 @@ import {
 } from './secret.js';
 import { securityLevel } from './security-level.js';
 
+/** At any address. */
+export function isDefaultCertificate(
+  { defaultCertificate, extraIngressClasses = {} }: ExtraContext,
+  secret: string,
+): boolean {
+  return (
+    secret === defaultCertificate || Object.values(extraIngressClasses).some((one) => one.defaultCertificate === secret)
+  );
+}
+
 /** Publishes the file of a Secret that an Ingress or Gateway uses, or that is the default certificate. */
 export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>): void {
   const { item, shared, extraContext } = instance;
   const secret = objectKey(instance);
-  const isDefault = secret === extraContext.defaultCertificate;
+  const isDefault = isDefaultCertificate(extraContext, secret);
   const file = isDefault ? certificateFile(secret) : shared.select('routing', 'secret', secret);
   if (isPlaceholder(item.data)) return;
   if (!file) return denyBadRenewal(instance);
@@ -34,10 +46,11 @@ export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>
     instance.event('Warning', 'CertificateChainDefect', `${secret}: ${defect.reason}; ${defect.fix}`, { deny });
   }
   const leaf = leafOf(item.data);
-  if (isDefault) {
-    shared.publish('default', secret, file);
+  for (const own of isDefault ? inEachClass(instance) : []) {
+    if (own.extraContext.defaultCertificate !== secret) continue;
+    own.shared.publish('default', secret, file);
     const defects = defectsOf(candidateOf(instance.clock, secret, leaf), '*');
-    instance.traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: '*', secret, ...defects });
+    instance.traffic.certificate({ entryPoint: ingressEntryPoint(own.extraContext), host: '*', secret, ...defects });
   }
   if (hasUnorderedIntermediates(item.data)) {
     warn(instance, 'CertificateChainOrder', 'the chain is in the wrong order; follow each certificate with its issuer');

@@ -1,5 +1,5 @@
 // Estimates who holds a worker's memory. The estimate never decides whether the proxy acts.
-import { CONNECTION_FRONTENDS, INTERNAL_BACKEND, namespaceOfBackend } from '../../config/shipped-contract.js';
+import { CONNECTION_FRONTEND, INTERNAL_BACKEND, namespaceOfBackend } from '../../config/shipped-contract.js';
 
 /** A write timeout runs only while data waits. HAProxy 2.6 lists timeouts for the channels, and later versions for the ends. */
 const STATES = {
@@ -42,7 +42,7 @@ const STREAM = /^((0x[\da-f]+): proto=\S+ src=\S+ fe=(\S+) be=(\S*_\S*)) .*/gm;
 export function parseStreams(answer: string): Stream[] {
   return [...answer.matchAll(STREAM)].flatMap(([line, identity = '', id = '', frontend = '', backend = '']) => {
     if (INTERNAL_BACKEND.test(backend)) return [];
-    const isConnection = CONNECTION_FRONTENDS.includes(frontend);
+    const isConnection = CONNECTION_FRONTEND.test(frontend);
     const state = (Object.keys(STATES) as State[]).find((name) => STATES[name].test(line)) ?? 'open';
     const secondsLeft = secondsOf(STATES[state].exec(line)?.slice(1).join('') ?? '');
     const ageSeconds = secondsOf(/ age=(\S+)/.exec(line)?.[1] ?? '') ?? HOUR_SECONDS;

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { CANARY_BACKEND, HANDOVER_BACKEND, HTTP_FRONTENDS, MAIN_LAST_RESORT } from '../../config/shipped-contract.js';
+import { CANARY_BACKEND, HANDOVER_BACKEND, HTTP_FRONTEND, MAIN_LAST_RESORT } from '../../config/shipped-contract.js';
 
 /** HAProxy's counters of responses, in the order of the columns `hrsp_*`. */
 export const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx', 'other'] as const;
@@ -83,8 +83,8 @@ export class WorkerConnection {
 
   /** All responses to clients, by status class. Those that the new worker has given for this one count only there. */
   async responses(): Promise<number[]> {
-    const commands = [...HTTP_FRONTENDS.map((name) => `show stat ${name} 1 -1`), `show stat ${HANDOVER_BACKEND} 4 -1`];
-    const rows = countersIn(await this.askAll(commands));
+    const all = countersIn(await this.askAll(['show stat -1 1 -1', `show stat ${HANDOVER_BACKEND} 4 -1`]));
+    const rows = all.filter(({ backend }) => backend === HANDOVER_BACKEND || HTTP_FRONTEND.test(backend));
     const signOf = ({ backend }: Counters): number => (backend === HANDOVER_BACKEND ? -1 : 1);
     return STATUS_CLASSES.map((_, at) => rows.reduce((sum, row) => sum + signOf(row) * (row.responses[at] ?? 0), 0));
   }

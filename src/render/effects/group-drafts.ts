@@ -1,10 +1,22 @@
 import type { IsInForce } from '../../template/backend-name.js';
+import { SEPARATOR } from '../../store/snapshot.js';
+import { EMPTY_RESULT, type InstanceResult } from '../stages/instance-result.js';
 import type { ChunkTree } from '../output/chunk-tree.js';
 import type { Contribution } from './contribution.js';
-import { winnerIn, winnersIn } from './contribution-index.js';
+import { type WinnerChange, winnerIn, winnersIn } from './contribution-index.js';
 import { EMPTY_GROUP, GroupDraft, type GroupState } from './group-state.js';
 import { mentionsOf } from './mentions.js';
 import type { DeclarationFault, HasLost } from './plan-faults.js';
+
+/** A partition is kept like a group of its own, under this name. It has only text. */
+export function partitionKey(group: string, partition: string | undefined): string {
+  return partition === undefined ? group : group + SEPARATOR + partition;
+}
+
+export function parsePartitionKey(key: string): { group: string; partition: string | undefined } {
+  const [group = '', partition] = key.split(SEPARATOR);
+  return { group, partition };
+}
 
 /** The groups of a session: the base's state of each, or a draft once the session has written to it. */
 export class GroupDrafts {
@@ -41,6 +53,21 @@ export class GroupDrafts {
     return this.#drafts.get(group) ?? this.#base(group);
   }
 
+  /** The groups and partitions that were ever written to. */
+  keys(): ReadonlySet<string> {
+    return new Set([...this.base.keys(), ...this.#drafts.keys()]);
+  }
+
+  /** Replaces one instance's output; returns the publications whose winner changed. */
+  install(group: string, owner: string, before = EMPTY_RESULT, after = EMPTY_RESULT): readonly WinnerChange[] {
+    const draftOf = ({ partition }: InstanceResult): GroupDraft => this.draft(partitionKey(group, partition));
+    if (before.partition === after.partition) return draftOf(after).install(owner, before, after);
+    return [
+      ...draftOf(before).install(owner, before, EMPTY_RESULT),
+      ...draftOf(after).install(owner, EMPTY_RESULT, after),
+    ];
+  }
+
   /** Creates the group's draft on first use. */
   draft(group: string): GroupDraft {
     return this.#drafts.getOrInsertComputed(group, () => new GroupDraft(this.#base(group), this.isInForce));
@@ -59,7 +86,7 @@ export class GroupDrafts {
 
   /** Rewrites the chunks that refer to a backend whose winner has changed. */
   followBackend(name: string): void {
-    for (const group of new Set([...this.base.keys(), ...this.#drafts.keys()])) {
+    for (const group of this.keys()) {
       const { mentions } = this.#drafts.get(group) ?? this.#base(group);
       if (mentionsOf(mentions, name).length > 0) this.draft(group).followBackend(name);
     }

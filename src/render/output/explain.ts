@@ -5,6 +5,7 @@ import { type ChunkTree, linesBefore, ownerOf } from './chunk-tree.js';
 import type { Contribution } from '../effects/contribution.js';
 import { type ContributionIndex, contenders } from '../effects/contribution-index.js';
 import { backendHead, profileHead } from '../effects/declared-plan.js';
+import { partitionKey } from '../effects/group-drafts.js';
 import { EMPTY_GROUP } from '../effects/group-state.js';
 import { appliesNow, type InstanceResult } from '../stages/instance-result.js';
 import { derivedFields } from '../stages/derived-fields.js';
@@ -153,7 +154,7 @@ function writtenLines(
   result?: InstanceResult,
 ): readonly WrittenLines[] {
   const { backendTexts, profileTexts } = state.backendPlan;
-  const { texts, uniqueTexts } = state.groups.get(group) ?? EMPTY_GROUP;
+  const { texts, uniqueTexts } = state.groups.get(partitionKey(group, result?.partition)) ?? EMPTY_GROUP;
   const { uniques = [], publications = [], declared } = result ?? {};
   const places: [ChunkTree, string][] = [
     [texts, owner],

@@ -1,12 +1,16 @@
+import type { OutputSpec } from '../../config/render-config.js';
 import type { Reader } from '../../graph/session.js';
 import { shown, TemplateFault } from '../../template/faults.js';
 import { safeText, type SafeText } from '../../template/safe-text.js';
-import type { PlanPart, TemplateIo } from '../../template/template-io.js';
+import type { PlanPart, TemplateCall, TemplateIo } from '../../template/template-io.js';
+import { partitionKey } from '../effects/group-drafts.js';
 import type { RenderPlan } from '../session/plan.js';
 import { type ReadableRender, TrackedReads } from '../session/tracked-reads.js';
 
 /** The name under which an output mounts a part of the backend plan. No group name starts with `?`. */
 export const planMount = (part: PlanPart): string => `?${part}`;
+
+export const outputCall = ({ key }: OutputSpec): TemplateCall => ({ args: Object.freeze({ key }) });
 
 /** Marks the place of a mounted group in an output's text. NUL can't come from a template or a value. */
 const MARK = '\0';
@@ -28,13 +32,13 @@ export class OutputIo extends TrackedReads implements TemplateIo {
     super(render, reader);
   }
 
-  mount(name: string): SafeText {
+  mount(name: string, partition: string | undefined): SafeText {
     const group = this.plan.groups.get(name);
     if (group === undefined) throw new TemplateFault(`there is no group called ${shown(name)}`);
     if (group.kind !== this.kind) {
       throw new TemplateFault(`the group ${name} is written for ${group.kind}, this output is of kind ${this.kind}`);
     }
-    return this.#marked(name);
+    return this.#marked(partitionKey(name, partition));
   }
 
   #marked(name: string): SafeText {
@@ -54,6 +58,10 @@ export class OutputIo extends TrackedReads implements TemplateIo {
 
   unique(): never {
     throw new TemplateFault('an output contributes nothing; shared.unique belongs in a component');
+  }
+
+  partition(): never {
+    throw new TemplateFault('an output is in no group; shared.partition belongs in a component');
   }
 
   derive(): never {

@@ -2,11 +2,12 @@ import { MAIN_FILE, type OutputSpec, type TemplateSource } from '../../config/re
 import type { ChunkTree } from './chunk-tree.js';
 import { withBackendNames } from '../../template/backend-name.js';
 import { checkOutputResources } from './check-resources.js';
-import { OutputIo, planMount, splitAtMarks } from './output-io.js';
+import { outputCall, OutputIo, planMount, splitAtMarks } from './output-io.js';
 import type { RenderFault } from '../protocol/render-fault.js';
 import { distinct, type Need, RenderSuspended } from '../protocol/need.js';
 import { type OutputPiece, type Outputs, type OutputTree, type TextPiece, textPiece } from './output-tree.js';
 import { mayBePrivate } from '../session/private-reads.js';
+import { parsePartitionKey } from '../effects/group-drafts.js';
 import type { PlanDraft } from '../effects/backend-plan.js';
 import type { Demand } from '../stages/demand.js';
 import type { OutputRuns } from './output-runs.js';
@@ -22,6 +23,7 @@ export interface OutputSession extends ReadableRender {
   readonly outputRuns: OutputRuns;
   readonly backendPlan: PlanDraft;
   readonly failedReads: Map<string, readonly string[]>;
+  groupKeys(): ReadonlySet<string>;
   groupTrees(group: string): { readonly texts: ChunkTree; readonly uniqueTexts: ChunkTree };
   fileTree(output: string): ChunkTree;
 }
@@ -97,7 +99,7 @@ function tryTemplate(session: OutputSession, spec: OutputSpec, template: Templat
   const io = new OutputIo(session, { input: (key) => void reads.add(key) }, session.context.plan, kind);
   try {
     const isNeeded = requires.every((alias) => io.isPresent(alias));
-    const text = isNeeded ? session.context.host.run(template, kind, {}, io) : '';
+    const text = isNeeded ? session.context.host.run(template, kind, outputCall(spec), io) : '';
     if (io.awaited !== undefined) return io.awaited;
     const parts = partsOf(text, io.mounted);
     if (kind === 'resources') checkOwnResources(session, spec, template, parts);
@@ -148,7 +150,7 @@ function piecesOf(
   const { profiles, backends } = session.backendPlan.trees;
   if (part.group === planMount('profiles')) return mountedPieces(profiles);
   if (part.group === planMount('backends')) return mountedPieces(backends);
-  session.demand.ask(part.group);
+  session.demand.ask(parsePartitionKey(part.group).group);
   const { texts, uniqueTexts } = session.groupTrees(part.group);
   return mountedPieces(texts, uniqueTexts);
 }
@@ -168,12 +170,15 @@ function resolvedPiece({ backendPlan }: OutputSession, piece: TextPiece): readon
 /** Text that no output mounts would otherwise be missing from the configuration without an error. */
 function refuseUnmounted(session: OutputSession, mounted: ReadonlySet<string>): void {
   const faults: RenderFault[] = [];
-  for (const name of session.context.plan.groups.keys()) {
-    const { texts, uniqueTexts } = session.groupTrees(name);
-    if (mounted.has(name) || (texts === undefined && uniqueTexts === undefined)) continue;
+  for (const key of new Set([...session.context.plan.groups.keys(), ...session.groupKeys()])) {
+    const { texts, uniqueTexts } = session.groupTrees(key);
+    if (mounted.has(key) || (texts === undefined && uniqueTexts === undefined)) continue;
+    const { group, partition } = parsePartitionKey(key);
+    const what = `${partition === undefined ? '' : `the partition ${partition} of `}the group ${group}`;
+    const names = `'${group}'${partition === undefined ? '' : `, '${partition}'`}`;
     faults.push({
       instance: undefined,
-      reason: `no output mounts the group ${name}, so its text would be lost; call <%~ group('${name}') %> in one`,
+      reason: `no output mounts ${what}, so its text would be lost; call <%~ group(${names}) %> in one`,
     });
   }
   const { trees } = session.backendPlan;

@@ -4,7 +4,7 @@ import type { LineOrigin } from '../protocol/inspection.js';
 import { parseInstanceKey } from '../protocol/keys.js';
 import type { RenderContext } from '../session/render-context.js';
 import { plannedInstance } from '../stages/planned-instance.js';
-import { OutputIo } from './output-io.js';
+import { outputCall, OutputIo } from './output-io.js';
 import { lineOwner, type OutputTree, textsOfFiles } from './output-tree.js';
 import { givenTo, isMountAlone, splitByLine, textOf, type TraceableRender, tracedInstance } from './tracer.js';
 
@@ -45,7 +45,7 @@ function placesOf(pieces: readonly TracePiece[] = []): LineOrigin['template'][] 
 function traceOutput(context: RenderContext, render: TraceableRender, { spec }: OutputTree): TracedLines {
   if (spec.content.from !== 'template') return [];
   const io = new OutputIo(render, { input: () => undefined }, context.plan, spec.kind);
-  const { pieces } = context.host.trace(spec.content.template, spec.kind, {}, io);
+  const { pieces } = context.host.trace(spec.content.template, spec.kind, outputCall(spec), io);
   return writtenLines(render, pieces).filter((line) => !isMountAlone(line));
 }
 

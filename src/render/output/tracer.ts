@@ -12,7 +12,7 @@ import { deriverOf } from '../stages/derived-fields.js';
 import { instanceCall } from '../stages/instance-call.js';
 import { fileSource } from './file-source.js';
 import { fileEvidence, lineEvidence } from './evidence.js';
-import { OutputIo, splitAtMarks } from './output-io.js';
+import { outputCall, OutputIo, splitAtMarks } from './output-io.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import { type InstanceResult, writtenBy } from '../stages/instance-result.js';
 import type { RenderFault } from '../protocol/render-fault.js';
@@ -268,7 +268,7 @@ function ofTemplate(
   const { content, kind } = tree.spec;
   if (content.from !== 'template') return unplaced(finding);
   const io = new OutputIo(render, NO_READER, context.plan, kind);
-  const { pieces } = context.host.trace(content.template, kind, {}, io);
+  const { pieces } = context.host.trace(content.template, kind, outputCall(tree.spec), io);
   const isWrittenNow = (text: string): boolean => isWritten(text, render.backendPlan.isInForce);
   return placed(finding, content.template, ownPiecesOfLine(pieces, line, isWrittenNow), {
     object: undefined,

@@ -111,6 +111,8 @@ export interface Answer {
   readonly certificate?: string | undefined;
   /** The requests can use HTTP/3. */
   readonly http3?: true | undefined;
+  /** They arrive at an address that is not public. */
+  readonly isInternal?: true | undefined;
   readonly access: readonly AccessRule[];
   /** In the order in which they apply. The first redirect ends the request. */
   readonly actions: readonly Action[];
@@ -154,10 +156,9 @@ export const IMPACT_TYPES = [
   'access',
   /** A redirect or rewrite differs, or a regular expression matches other paths. */
   'action',
-  // Only `diff` finds the rest.
-  /** An access rule was edited, and may admit more clients. */
+  /** An access rule was edited, and may admit more clients. Only `diff` finds this and `detached`. */
   'access-weakened',
-  /** Their host was served, but not by this Gateway or IngressClass. */
+  /** Their object was at an internal address. For `diff` also: their host was served, but not by this Gateway or IngressClass. */
   'exposed',
   /** Their route still exists, but its parent or class does not accept it. */
   'detached',

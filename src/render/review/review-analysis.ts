@@ -10,7 +10,7 @@ import { loopWarnings, newLoops } from '../traffic/new-loops.js';
 import { declaredFaults, outageSuspects } from '../traffic/outages.js';
 import { shadowWarnings } from '../traffic/shadowed-routes.js';
 import { diffOf } from '../traffic/traffic-index.js';
-import { INCOMPLETE_WARNING, trafficWarnings } from '../traffic/warnings.js';
+import { exposureWarnings, INCOMPLETE_WARNING, trafficWarnings } from '../traffic/warnings.js';
 import { relationTo } from './backlog-overlay.js';
 import { reviewBypasses } from './bypass-review.js';
 import { readsLedger } from './ledger-dependence.js';
@@ -49,6 +49,7 @@ export function* analyze(review: OpenReview, session: RenderSession): Pausable<A
   const { messages, losers } = trafficWarnings(config, traffic.found, (change) => becomesUnready(change, older, newer));
   const warnings = [
     ...([traffic, loops, shadowed, bypasses].every(({ isComplete }) => isComplete) ? [] : [INCOMPLETE_WARNING]),
+    ...exposureWarnings(config, diff),
     ...messages,
     ...loopWarnings(loops.found),
     ...shadowed.found,

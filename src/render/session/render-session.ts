@@ -210,6 +210,10 @@ export class RenderSession {
     return this.#bindings.absent;
   }
 
+  groupKeys(): ReadonlySet<string> {
+    return this.#results.groups.keys();
+  }
+
   groupTrees(group: string): { readonly texts: ChunkTree; readonly uniqueTexts: ChunkTree } {
     return this.#results.groups.trees(group);
   }

@@ -4,7 +4,7 @@ import type { WinnerChange } from '../effects/contribution-index.js';
 import type { DeclaredPlan } from '../effects/declared-plan.js';
 import { EffectDraft } from '../effects/effect-index.js';
 import { GroupDrafts } from '../effects/group-drafts.js';
-import { EMPTY_RESULT, sameResult } from '../stages/instance-result.js';
+import { sameResult } from '../stages/instance-result.js';
 import { TrafficDraft } from '../traffic/traffic-index.js';
 import type { RenderPlan } from './plan.js';
 import type { DeclarationFault } from '../effects/plan-faults.js';
@@ -89,7 +89,7 @@ export class SessionResults {
     this.traffic.install(before?.traffic, after?.traffic);
     const { group } = spec;
     this.backendPlan.install(group, key, before?.declared, after?.declared);
-    const changes = this.groups.draft(group).install(key, before ?? EMPTY_RESULT, after ?? EMPTY_RESULT);
+    const changes = this.groups.install(group, key, before, after);
     for (const change of changes) this.#note(group, change);
   }
 

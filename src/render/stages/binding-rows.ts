@@ -149,6 +149,7 @@ const REFUSING_IO: Omit<TemplateIo, 'isPresent'> = {
   find: refuse,
   publish: refuse,
   unique: refuse,
+  partition: refuse,
   select: refuse,
   selectValues: refuse,
   count: refuse,

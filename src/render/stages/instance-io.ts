@@ -40,6 +40,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   #sectionLength = 0;
   #scheduledEvents = 0;
   #status: string | undefined;
+  #partition: string | undefined;
   #declarations: PlanDeclarations | undefined;
   #traffic: TrafficDeclarations | undefined;
   #budget: JsonBudget | undefined;
@@ -85,6 +86,11 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   unique(cell: string, key: string, text: string): void {
     const line = text.endsWith('\n') || text === '' ? text : `${text}\n`;
     this.#contribute((this.#uniques ??= []), this.before.uniques, { cell, key, rank: '', value: line }, line);
+  }
+
+  partition(name: string | undefined): void {
+    if (name !== undefined) refuseControl(name);
+    this.#partition = name;
   }
 
   /** Reuses the previous run's contribution at the same position if it is equal, which avoids a copy. */
@@ -269,9 +275,10 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     // Most results omit the optional fields, which saves memory.
     const status = this.#status;
     const traffic = this.#traffic?.all;
-    if (status === undefined && declared === undefined && traffic === undefined)
+    const partition = text !== '' || uniques.length > 0 ? this.#partition : undefined;
+    if (status === undefined && declared === undefined && traffic === undefined && partition === undefined)
       return { text, uniques, publications, events, derived: undefined };
-    return { text, uniques, publications, events, derived: undefined, status, declared, traffic };
+    return { text, uniques, publications, events, derived: undefined, status, declared, traffic, partition };
   }
 
   #refuseMixing(

@@ -23,6 +23,8 @@ export interface LogicalEvent {
 export interface InstanceResult {
   readonly text: string;
   readonly uniques: readonly Contribution[];
+  /** The part of its group that has the text or the unique lines (`shared.partition`). */
+  readonly partition?: string | undefined;
   readonly publications: readonly Contribution[];
   readonly events: readonly LogicalEvent[];
   /** A patch for the source object's status, as canonical JSON. */
@@ -41,6 +43,7 @@ export const EMPTY_RESULT: InstanceResult = { text: '', uniques: [], publication
 export function sameResult(left: InstanceResult, right: InstanceResult): boolean {
   return (
     left.text === right.text &&
+    left.partition === right.partition &&
     left.status === right.status &&
     sameList(left.publications, right.publications, sameContribution) &&
     sameList(left.uniques, right.uniques, sameContribution) &&

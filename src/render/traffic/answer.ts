@@ -80,6 +80,7 @@ export function answerOf(
     match: matchOf(record),
     certificate,
     ...(certificate !== undefined && listener?.record.hasHttp3 === true && { http3: true }),
+    ...(record.isInternal === true && { isInternal: true }),
     access,
     actions,
     backends,

@@ -5,6 +5,7 @@ import type { AccessRule, Answer, ImpactType } from '../protocol/traffic.js';
 import { lostRules } from './access.js';
 import { directRequests, indirectRequests } from './affected-requests.js';
 import { answerOf, type Kinds } from './answer.js';
+import { exposedRoutes } from './exposures.js';
 import { sharingOf } from './handoffs.js';
 import {
   isLost,
@@ -15,7 +16,7 @@ import {
   type Sides,
   workingShare,
 } from './losses.js';
-import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
+import { byPrecedence, type Requests, type Resolution, type Route, Router, sameMatch, samePath } from './router.js';
 import { certifiedExample, comparedAs, withSamePorts } from './shared-ports.js';
 import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
 import { type Difference, first, matchKey, scan, type TrafficDiff } from './traffic-index.js';
@@ -32,6 +33,8 @@ export interface TrafficChange extends Sides {
   readonly isWithdrawn: boolean;
   /** They worked, a stored object still asks for them, and they no longer work. */
   readonly isLost: boolean;
+  /** The internal entry point that their present object has left. */
+  readonly exposedFrom?: string;
 }
 
 type RouteChange = Omit<TrafficChange, 'worked' | 'isLost' | 'isWithdrawn'>;
@@ -59,11 +62,13 @@ export function compareServedTraffic(
 
 function* compare(
   kinds: Kinds,
-  { was, is, differences, isUnchanged }: TrafficDiff,
+  diff: TrafficDiff,
   isServedOnly: boolean,
   spend: Spend,
   isUrgent: (difference: Difference) => boolean = () => false,
 ): Generator<readonly TrafficChange[]> {
+  const { was, is, differences, isUnchanged } = diff;
+  const exposed = exposedRoutes(diff);
   const before = new Router(was, spend);
   const after = new Router(is, spend);
   const renders = { older: before, newer: after, isUnchanged };
@@ -73,7 +78,7 @@ function* compare(
     const resolution = before.resolve(requests);
     if (seen.has(key) || (isServedOnly && routed(resolution).route === undefined)) return [];
     seen.add(key);
-    const change = changeOf(kinds, requests, resolution, renders);
+    const change = withExposure(changeOf(kinds, requests, resolution, renders), exposed);
     if (change.types.length === 0) return [];
     const { route } = change.before;
     const example = change.worked || route === undefined ? undefined : certifiedExample(requests, route, before);
@@ -89,6 +94,11 @@ function* compare(
     for (const requests of directRequests(part, before, after)) yield allChangesOf(requests);
     for (const requests of indirectRequests(part, before, after)) yield allChangesOf(requests);
   }
+}
+
+function withExposure(change: TrafficChange, exposed: ReadonlyMap<Route, string>): TrafficChange {
+  const exposedFrom = change.after.route && exposed.get(change.after.route);
+  return exposedFrom === undefined ? change : { ...change, types: [...change.types, 'exposed'], exposedFrom };
 }
 
 /** No request had a route on a new entry point, and all routes of a Gateway can attach to one. */

@@ -87,6 +87,8 @@ export interface RouteRecord {
   readonly isUnrouted?: boolean;
   /** It takes no request whose host is reserved for other namespaces than its own. */
   readonly skipsReservedHosts?: boolean;
+  /** Its entry point is not public. */
+  readonly isInternal?: boolean;
   /** Only `withRestrictions` sets it. */
   readonly access?: readonly AccessRule[];
 }
@@ -258,6 +260,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'isShadowed?': flag,
     'isUnrouted?': flag,
     'skipsReservedHosts?': flag,
+    'isInternal?': flag,
     backends: [{ name: key, 'weight?': number, 'failure?': failure }],
   },
   backend: {

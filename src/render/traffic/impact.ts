@@ -26,7 +26,8 @@ export function impactOf(change: TrafficChange): Impact {
   const match = matchOf(requests);
   const sign = types.includes('removed') ? '-' : types.includes('added') ? '+' : '~';
   const { object } = (sign === '-' || change.after.route === undefined ? before : after) as Answer;
-  const summary = phrasesOf(change).join('; ');
+  const exposure = change.exposedFrom === undefined ? [] : [`was only on ${change.exposedFrom}`];
+  const summary = [...phrasesOf(change), ...exposure].join('; ');
   return {
     types,
     entryPoint: requests.entryPoint,

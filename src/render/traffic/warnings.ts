@@ -4,11 +4,12 @@ import type { ObjectEvent } from '../protocol/messages.js';
 import { refKey } from '../protocol/keys.js';
 import { type ObjectRef, refOf } from '../protocol/objects.js';
 import type { Answer, NamedObject } from '../protocol/traffic.js';
-import { type Kinds, objectOf } from './answer.js';
+import { type Kinds, matchOf, objectOf } from './answer.js';
 import { compareServedTraffic, leavesAnyHost, type TrafficChange } from './compare.js';
-import { routesTitle, ruleName, titleOf } from './impact.js';
+import { exposedRoutes } from './exposures.js';
+import { routesTitle, routeTitle, ruleName, titleOf } from './impact.js';
 import { isLoop } from './redirect-target.js';
-import { diffOf, type TrafficIndex } from './traffic-index.js';
+import { diffOf, type TrafficDiff, type TrafficIndex } from './traffic-index.js';
 
 interface Loss {
   readonly object: NamedObject;
@@ -57,6 +58,17 @@ function losesTls({ types, after, worked, isWithdrawn }: TrafficChange): boolean
 function closedWarning({ requests, before: { route, answer }, after }: TrafficChange): string[] {
   if (route?.record.isRequired !== true || answer === undefined || after.route !== undefined) return [];
   return [`${requests.entryPoint} leads to ${titleOf(answer.object)}: without it, connections are closed`];
+}
+
+/** One for each object that leaves an internal entry point for a public one. */
+export function exposureWarnings(kinds: Kinds, diff: TrafficDiff): readonly string[] {
+  const byOwner = Map.groupBy(exposedRoutes(diff), ([{ owner }]) => owner);
+  return [...byOwner.values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const [route, from] = first;
+    const routes = routeTitle(matchOf(route.record)) + (others.length > 0 ? ` and ${others.length} more` : '');
+    return `${titleOf(objectOf(kinds, route))}: ${routes} will be exposed at a public address; it was only on ${from}`;
+  });
 }
 
 /** An Event for each object that loses requests from one render to the next. */

@@ -20,6 +20,7 @@ export function withAttachments(
     const { sign, types, summary, entryPoint, match } = impact;
     const title = titleOf(impact.object);
     if (sign === '+') {
+      if (types.includes('exposed') || impact.after?.isInternal) return impact;
       const former = before.parentsOfHost(match.host, title);
       const parent = /^Gateway \S+/.exec(entryPoint)?.[0] ?? after.parentsOf(title)[0];
       if (parent === undefined || former.length === 0 || former.includes(parent)) return impact;

@@ -16,8 +16,9 @@ import { PLACEHOLDER, withoutBlockers } from './bypass.js';
 import type { Controller } from './controller.js';
 import { blocker, type Finding, findingsOf, generalFindings, settingFindings, type Trial } from './findings.js';
 import { booleanOf, IngressFields, stringsAt } from './ingress.js';
-import { type ClassGroup, type ControllerReport, installationsOf } from './installations.js';
+import { type ClassGroup, type ControllerReport, type Installation, installationsOf } from './installations.js';
 import { NginxModel } from './nginx-model.js';
+import { oneInstallOf } from './one-install.js';
 import { missingObjects, outagesOf } from './outages.js';
 import { type IngressReport, type Report, reportOn } from './report.js';
 
@@ -69,7 +70,20 @@ export async function assess(
       relevant.push(withGrants(controller, grants));
   }
   ingresses.sort((a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'));
-  return { ingresses, controllers: relevant };
+  const classNames = cluster.objectsOf(trial.alias).map(({ name }) => name);
+  const oneInstall =
+    controllers.length > 1
+      ? oneInstallOf(installations, classNames, await grantsOfAll(options, installations))
+      : undefined;
+  return { ingresses, controllers: relevant, ...(oneInstall && { oneInstall }) };
+}
+
+/** A host has one owner in all classes of an install. */
+async function grantsOfAll(options: CommandEngineOptions, installations: readonly Installation[]): Promise<object> {
+  if (!adoptsHosts(options.config)) return {};
+  const groups = installations.flatMap(({ controller, groups: own }) => (controller ? own : []));
+  options.cluster.apply(groups.flatMap(({ ingresses }) => ingresses.map(inTrialClass)));
+  return withEngine({ ...options, muted: ['object quarantined'] }, sharedHostsOf);
 }
 
 /** An Ingress that moves on its own arrives after the adoption, so each host that namespaces share needs a grant. */

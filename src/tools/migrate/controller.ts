@@ -23,6 +23,8 @@ export interface Controller {
   readonly settings: Data;
   /** The ConfigMaps that flags and settings name, by "namespace/name", if they were found. */
   readonly referenced: ReadonlyMap<string, Data>;
+  /** The Service that `--publish-service` names, if it was found. */
+  readonly service?: unknown;
 }
 
 interface Manifest {
@@ -40,17 +42,19 @@ interface Workload {
 type ConfigMapReader = (reference: string) => Data | undefined | Promise<Data | undefined>;
 
 const CONFIG_MAP = { apiVersion: 'v1', kind: 'ConfigMap', resource: 'configmaps' };
+const SERVICE = { apiVersion: 'v1', kind: 'Service', resource: 'services' };
 const WORKLOADS = [
   { apiVersion: 'apps/v1', kind: 'Deployment', resource: 'deployments' },
   { apiVersion: 'apps/v1', kind: 'DaemonSet', resource: 'daemonsets' },
 ];
 const REFERENCES = ['add-headers', 'proxy-set-headers', 'tcp-services-configmap', 'udp-services-configmap'];
+const OBJECT_KEY = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/;
 const MANIFEST = 'a manifest, such as the output of "kubectl get configmap NAME -o yaml"';
 const HINT = "pass the controller's ConfigMap and Deployment with --configmap";
 
 /** Reads a ConfigMap, or manifests with the controller's workload and ConfigMaps. Throws UsageError. */
 export async function controllersInFile(path: string, namespace: string | undefined): Promise<Controller[]> {
-  const input = readInput(path, { flag: '--configmap', watched: [CONFIG_MAP, ...WORKLOADS], namespace });
+  const input = readInput(path, { flag: '--configmap', watched: [CONFIG_MAP, SERVICE, ...WORKLOADS], namespace });
   const [error] = [...input.errors, ...input.warnings];
   if (error !== undefined) throw new UsageError(`${error}; --configmap takes ${MANIFEST}`);
   const configMaps = input.objects.filter(({ kind }) => kind === CONFIG_MAP.kind);
@@ -60,9 +64,9 @@ export async function controllersInFile(path: string, namespace: string | undefi
       throw new UsageError(`${one.file}: data of ConfigMap ${one.name} is not a mapping; write it as "key: value"`);
   }
   // Manifests often leave the namespace to kubectl or Helm.
-  const find = (reference: string): Manifest | undefined =>
-    configMaps.find((one) => nameOf(one) === reference) ??
-    configMaps.find((one) => reference.endsWith(`/${one.name}`) && (one.namespace === '' || reference[0] === '/'));
+  const find = (reference: string, among: readonly Manifest[] = configMaps): Manifest | undefined =>
+    among.find((one) => nameOf(one) === reference) ??
+    among.find((one) => reference.endsWith(`/${one.name}`) && (one.namespace === '' || reference[0] === '/'));
   const read = (reference: string): Data | undefined => {
     const found = find(reference);
     return found && dataOf(found);
@@ -73,7 +77,10 @@ export async function controllersInFile(path: string, namespace: string | undefi
     if (reference !== undefined && find(reference) === undefined)
       throw new UsageError(`${path} lacks ConfigMap ${reference}, which ${name} reads; add it to the file`);
   }
-  if (workloads.length > 0) return Promise.all(workloads.map((one) => controllerOf(one, read)));
+  const services = input.objects.filter(({ kind }) => kind === SERVICE.kind);
+  const readService = (reference: string): unknown =>
+    JSON.parse(find(reference, services)?.text ?? 'null') ?? undefined;
+  if (workloads.length > 0) return Promise.all(workloads.map((one) => controllerOf(one, read, readService)));
 
   const named = configMaps.flatMap((one) => REFERENCES.flatMap((key) => find(dataOf(one).get(key) ?? '') ?? []));
   const [own, ...others] = configMaps.filter((one) => !named.includes(one));
@@ -88,8 +95,14 @@ export async function controllersInFile(path: string, namespace: string | undefi
 
 /** Warns about what it cannot read, because the Ingresses can be assessed without it. */
 export async function controllersInCluster(client: ApiClient): Promise<Controller[]> {
+  // The report says so if it needs the Service and lacks it.
+  const readService = async (reference: string): Promise<unknown> => {
+    const [, namespace, name] = OBJECT_KEY.exec(reference) ?? [];
+    if (namespace === undefined || name === undefined) return undefined;
+    return client.json({ path: objectPath(SERVICE, namespace, name) }).catch(() => undefined);
+  };
   const read = async (reference: string): Promise<Data | undefined> => {
-    const [, namespace, name] = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/.exec(reference) ?? [];
+    const [, namespace, name] = OBJECT_KEY.exec(reference) ?? [];
     if (namespace === undefined || name === undefined) return undefined;
     return client.json({ path: objectPath(CONFIG_MAP, namespace, name) }).then(
       (object) => stringsAt(object, 'data'),
@@ -101,7 +114,7 @@ export async function controllersInCluster(client: ApiClient): Promise<Controlle
     try {
       const { changes } = await listObjects(client, { ...type, alias: type.resource, optional: false });
       for (const workload of changes.flatMap((one) => workloadOf(type.kind, one)))
-        controllers.push(await controllerOf(workload, read));
+        controllers.push(await controllerOf(workload, read, readService));
     } catch (error) {
       warn(`cannot read the settings of ingress-nginx from ${type.resource}: ${messageOf(error)}; ${HINT}`);
     }
@@ -109,9 +122,14 @@ export async function controllersInCluster(client: ApiClient): Promise<Controlle
   return controllers;
 }
 
-async function controllerOf({ name, flags, image }: Workload, read: ConfigMapReader): Promise<Controller> {
+async function controllerOf(
+  { name, flags, image }: Workload,
+  read: ConfigMapReader,
+  readService: (reference: string) => unknown,
+): Promise<Controller> {
   const settings = (await read(flags.get('configmap') ?? '')) ?? new Map<string, string>();
-  return { name, flags, image, settings, referenced: await readAll(new Map([...settings, ...flags]), read) };
+  const referenced = await readAll(new Map([...settings, ...flags]), read);
+  return { name, flags, image, settings, referenced, service: await readService(flags.get('publish-service') ?? '') };
 }
 
 async function readAll(settings: Data, read: ConfigMapReader): Promise<Map<string, Data>> {

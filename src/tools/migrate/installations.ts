@@ -1,4 +1,4 @@
-// Assigns each class to the installation of ingress-nginx that serves it. One release of the chart replaces each.
+// Assigns each class to the installation of ingress-nginx that serves it, and finds the chart values that replace that one.
 import { List } from 'immutable';
 import { classNameOf } from '../../input/ingress-classes.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
@@ -26,6 +26,7 @@ export interface ClassGroup {
 }
 
 export interface Installation {
+  readonly controller: Controller | undefined;
   readonly groups: readonly ClassGroup[];
   readonly report: ControllerReport;
   /** The part of extraContext that can change the result for an Ingress. */
@@ -85,7 +86,7 @@ function installationOf(controller: Controller | undefined, groups: readonly Cla
   addBufferSize({ settings }, sizes, values);
   const classes = groups.map(({ name }) => name);
   const report = { name: controller?.name ?? null, classes, values: values.toObject(), settings: values.settings };
-  return { groups, report, trialSettings: values.trialSettings() };
+  return { controller, groups, report, trialSettings: values.trialSettings() };
 }
 
 /** Some annotations work only if the operator allows them. */

@@ -5,6 +5,7 @@ import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { Setting } from './chart-values.js';
 import { COMMON_DIFFERENCES, type Finding } from './findings.js';
 import type { ControllerReport } from './installations.js';
+import type { OneInstall } from './one-install.js';
 
 export interface IngressReport {
   readonly namespace: string;
@@ -19,6 +20,8 @@ export interface IngressReport {
 export interface Report {
   readonly ingresses: readonly IngressReport[];
   readonly controllers: readonly ControllerReport[];
+  /** Set if there are several installations of ingress-nginx. */
+  readonly oneInstall?: OneInstall;
   /** The Gateways and routes of the input, as "KIND NAMESPACE/NAME". */
   readonly notJudged: readonly string[];
 }
@@ -65,12 +68,19 @@ function causesOf(reports: readonly IngressReport[]): Cause[] {
   return [...causes].sort(([a, x], [b, y]) => y.count - x.count || a.localeCompare(b, 'en')).map(([, cause]) => cause);
 }
 
-export function reportJson({ ingresses, controllers, notJudged }: Report): string {
-  const report = { summary: totals(ingresses), ingresses, controllers, notJudged, causes: causesOf(ingresses) };
+export function reportJson({ ingresses, controllers, oneInstall, notJudged }: Report): string {
+  const report = {
+    summary: totals(ingresses),
+    ingresses,
+    controllers,
+    oneInstall,
+    notJudged,
+    causes: causesOf(ingresses),
+  };
   return `${JSON.stringify({ ...report, commonDifferences: COMMON_DIFFERENCES }, null, 2)}\n`;
 }
 
-export function reportText({ ingresses, controllers, notJudged }: Report): string {
+export function reportText({ ingresses, controllers, oneInstall, notJudged }: Report): string {
   const notes = ingresses.flatMap(({ findings }) => findings.filter(({ type }) => type === 'note').map(textOf));
   const repeated = List(notes)
     .countBy((note) => note)
@@ -83,6 +93,7 @@ export function reportText({ ingresses, controllers, notJudged }: Report): strin
     countLines('Notes on several Ingresses:', noteCounts),
     ingresses.length === 0 ? [] : COMMON_LINES,
     ...controllers.flatMap(controllerSections),
+    ...(oneInstall ? oneInstallSections(oneInstall) : []),
     countLines(
       'Ingresses by cause:',
       causesOf(ingresses).map(({ type, cause, count }) => [`${type}: ${cause}`, count]),
@@ -131,12 +142,31 @@ function controllerSections({ name, classes, values, settings }: ControllerRepor
     return lines.length === 0 ? [] : [title, ...lines];
   };
   const unneeded = settings.filter(({ status }) => status === 'unneeded').map((setting) => setting.name);
-  const yaml = stringify(values, { version: '1.1', lineWidth: 0 }).trimEnd().split('\n');
   return [
-    [`Chart values for ${subject}. The results above assume them:`, ...yaml.map((line) => `  ${line}`)],
+    [`Chart values for ${subject}. The results above assume them:`, ...yamlLines(values)],
     section('Check these values:', 'translated'),
     section('Settings without an equivalent:', 'unsupported'),
     unneeded.length === 0 ? [] : [`Settings that need no value: ${unneeded.join(', ')}`],
+  ];
+}
+
+function yamlLines(values: object): string[] {
+  const lines = stringify(values, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false }).trimEnd().split('\n');
+  return lines.map((line) => `  ${line}`);
+}
+
+function oneInstallSections({ values, classes, conflicts, notes }: OneInstall): string[][] {
+  if (values === null) {
+    const fix = 'make them equal and run this again, or install one release for each, with the values above';
+    return [[`One install cannot replace all of them, because they differ in ${conflicts.join(', ')}; ${fix}`]];
+  }
+  const moves = classes.map(
+    ({ controller, from, to }) => `  ${controller} (${from.map(classText).join(', ')}): class ${to}`,
+  );
+  return [
+    ['Chart values for one install that replaces all of them:', ...yamlLines(values)],
+    ['The classes in that install:', ...moves],
+    notes.length === 0 ? [] : ['Check in that install:', ...notes.map((note) => `  ${note}`)],
   ];
 }
 

@@ -1,3 +1,4 @@
+import { EXTRA_CLASS_ENTRY_POINT } from '../../config/shipped-contract.js';
 import type { Judgement } from '../../admission/decision.js';
 import { singleLine, titleOf } from '../../input/summary.js';
 import { refKey } from '../../render/protocol/keys.js';
@@ -59,11 +60,13 @@ export function impactRows({ impacts }: ImpactReport, options: RowOptions = {}):
   const kept = new Set(impacts.toSorted((a, b) => priorityOf(a) - priorityOf(b)).slice(0, max));
   const byRoute = new Map<string, Set<string>>();
   for (const { route, entryPoint } of impacts) byRoute.getOrInsert(route, new Set()).add(entryPoint);
+  const isNamed = (route: string, entryPoint: string): boolean =>
+    namesEntryPoints || byRoute.get(route)?.size !== 1 || EXTRA_CLASS_ENTRY_POINT.test(entryPoint);
   return impacts
     .filter((impact) => kept.has(impact))
     .map(({ sign, route, entryPoint, summary, object }) => ({
       sign,
-      route: singleLine(!namesEntryPoints && byRoute.get(route)?.size === 1 ? route : `${route} via ${entryPoint}`),
+      route: singleLine(isNamed(route, entryPoint) ? `${route} via ${entryPoint}` : route),
       change: singleLine(summary),
       object: `${titleOf(object)}${gone.has(refKey(object)) ? ' deleted' : ''}`,
     }));

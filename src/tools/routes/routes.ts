@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { apiClient } from '../../app/startup/kube-options.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
+import { EXTRA_CLASS_ENTRY_POINT } from '../../config/shipped-contract.js';
 import { warn } from '../../input/summary.js';
 import { messageOf } from '../../util/system-error.js';
 import { includesHost } from '../../render/traffic/hosts.js';
@@ -48,8 +49,9 @@ const COLUMNS: readonly Column[] = [
   ['TLS', ({ tls = '', http3 }) => (http3 ? `${tls},h3` : tls)],
   ['ACCESS', accessText],
 ];
+const ENTRY_POINT: Column = ['ENTRY POINT', ({ entryPoint = '' }) => entryPoint];
 const WIDE: readonly Column[] = [
-  ['ENTRY POINT', ({ entryPoint = '' }) => entryPoint],
+  ENTRY_POINT,
   ['RULE', ({ rule = '' }) => rule],
   ['ACTIONS', ({ actions }) => actions.join('; ')],
   ['CAUSE', ({ cause = '' }) => cause],
@@ -132,11 +134,12 @@ function print(selection: Selection, options: RoutesOptions): void {
 function cellsOf({ table: { routes, gaps, source }, namespace }: Selection, { output }: RoutesOptions): string[][] {
   const isPredicted = source === 'render' && gaps.length > 0;
   const state: Column = ['STATE', (row) => (isPredicted ? `${row.state} (unverified)` : row.state)];
+  const hasClasses = routes.some(({ entryPoint = '' }) => EXTRA_CLASS_ENTRY_POINT.test(entryPoint));
   const shown = [
     ...(namespace === undefined ? [NAMESPACE] : []),
     ...COLUMNS,
     state,
-    ...(output === 'wide' ? WIDE : []),
+    ...(output === 'wide' ? WIDE : hasClasses ? [ENTRY_POINT] : []),
   ];
   return [shown.map(([title]) => title), ...routes.map((row) => shown.map(([, cell]) => cell(row)))];
 }

@@ -58,7 +58,7 @@ declare module '../../backend/model.js' {
   interface FeatureSnippets {
     /** `otherLines` are the operator's and the tenant's, unless another feature declares the filters that they need. */
     'backend-body-limit': BodyLimit & { otherLines: string | undefined };
-    'frontend-body-limit': { filters: SafeText };
+    'frontend-body-limit': { context: ExtraContext; filters: SafeText };
   }
 }
 

@@ -1,6 +1,7 @@
 // A QUIC socket is in the frontend of its TCP socket, and has the same name, port number, certificates and client
 // verification. So every rule applies to both. The exception is in `tcpOnlyOptions`.
 import { lines, type SafeText, text } from 'rendergate';
+import { className } from '../../common/extra-classes.js';
 import type { IpFamily } from '../../common/ip-family.js';
 import type { ExtraContext } from '../../common/settings.js';
 import { withOptions } from '../../settings/directives.js';
@@ -16,9 +17,10 @@ const DROPPED_OPTIONS = ['alpn', 'backlog', 'mss', 'npn', 'proto', 'tcp-md5sig',
 /** Whole lines for the HTTPS port of the Ingresses. */
 export function ingressQuicBinds(extraContext: ExtraContext, ipFamily: IpFamily, tls: string[]): SafeText {
   if (!servesHttp3(extraContext)) return text``;
+  const options = ['name', className(extraContext, 'https'), ...tls];
   const linesOf = (address: string, port = text``): SafeText =>
-    quicBinds(extraContext, [address], ipFamily, ['name', 'https', ...tls], port);
-  const binds = quicBinds(extraContext, addressesOf(extraContext).https, ipFamily, ['name', 'https', ...tls]);
+    quicBinds(extraContext, [address], ipFamily, options, port);
+  const binds = quicBinds(extraContext, addressesOf(extraContext).https, ipFamily, options);
   return text`${binds}${declaredPortBinds(extraContext, 'https', linesOf)}`;
 }
 

@@ -31,7 +31,7 @@ declare module '../../common/cells.js' {
       /** The names that an object offers, by its rank. */
       names: string[];
       /** The hostnames of the HTTPS listeners. */
-      listener: true;
+      'https-listener': true;
     };
   }
 }
@@ -49,7 +49,7 @@ export function listenerCertificates({ shared, extraContext }: Reader, name: str
   const offer = shared.select('shared-tls', 'offer', name);
   if (!offer) return undefined;
   for (let pattern = name; pattern !== offer.hostname && pattern !== '*'; pattern = broader(pattern)) {
-    if (shared.select('shared-tls', 'listener', pattern)) return undefined;
+    if (shared.select('shared-tls', 'https-listener', pattern)) return undefined;
   }
   return offer;
 }

@@ -1,3 +1,4 @@
+import { classContext } from '../../common/extra-classes.js';
 import { listOf } from '../../common/fields.js';
 import type { ExtraContext } from '../../common/settings.js';
 
@@ -12,8 +13,17 @@ export function sharedGatewayOf({ sharedGateway }: ExtraContext): ObjectName | u
   return namespace && name ? { namespace, name } : undefined;
 }
 
-export function isSharedGateway({ sharedGateway }: ExtraContext, { namespace, name }: ObjectName): boolean {
-  return sharedGateway === `${namespace}/${name}`;
+/** The settings of the Ingresses whose address the Gateway has. Undefined if it has its own. */
+export function sharedContextOf(extraContext: ExtraContext, { namespace, name }: ObjectName): ExtraContext | undefined {
+  const key = `${namespace}/${name}`;
+  if (extraContext.sharedGateway === key) return extraContext;
+  const [extraClass] =
+    Object.entries(extraContext.extraIngressClasses ?? {}).find(([, one]) => one.sharedGateway === key) ?? [];
+  return extraClass === undefined ? undefined : classContext(extraContext, extraClass);
+}
+
+export function isSharedGateway(extraContext: ExtraContext, gateway: ObjectName): boolean {
+  return sharedContextOf(extraContext, gateway) !== undefined;
 }
 
 /** Whether a load balancer can end TLS, and send plain HTTP that the port marks as HTTPS. */

@@ -3,7 +3,7 @@ import { isName, isPort, listOf } from '../../common/fields.js';
 import type { GatewayListener } from '../../common/gateway-api.js';
 import { includesHost, parseHost } from '../../common/hostnames.js';
 import { type Subject, warn } from '../../common/instance.js';
-import { fitsSharedPorts, isSharedGateway } from '../../features/shared-gateway/settings.js';
+import { fitsSharedPorts, sharedContextOf } from '../../features/shared-gateway/settings.js';
 import { canSharePort, isSupported, PROTOCOL_FIX, unsupportedProtocol } from './protocols.js';
 import { readRouteKinds } from './route-kinds.js';
 import type { Listener, ListenerOwner, ListenerSpec, ObjectName, Problem } from '../types.js';
@@ -86,12 +86,10 @@ function readListener(
   if (protocol === 'TLS' && tls?.mode === 'Passthrough') listener.passthrough = true;
   const filterProblem = listenerFilterProblem(filters);
   if (filterProblem) listener.rejected = filterProblem;
+  const sharedContext = sharedContextOf(instance.extraContext, gateway);
   if (!isSupported(listener)) {
     listener.rejected = unsupportedProtocol(listener);
-  } else if (
-    isSharedGateway(instance.extraContext, gateway) &&
-    !fitsSharedPorts(instance.extraContext, port, protocol)
-  ) {
+  } else if (sharedContext && !fitsSharedPorts(sharedContext, port, protocol)) {
     listener.rejected = NO_SHARED_PORT;
     listener.lacksSharedPort = true;
   }

@@ -6,7 +6,7 @@ import { listOf } from '../../common/fields.js';
 import { objectKey } from '../../common/instance.js';
 import { bitsOf, isInNetwork } from '../../common/ip-address.js';
 import type { Address } from '../../common/kubernetes.js';
-import { isSharedGateway } from '../../features/shared-gateway/settings.js';
+import { isSharedGateway, sharedContextOf } from '../../features/shared-gateway/settings.js';
 import { requestedByAnnotation } from './address-annotations.js';
 import { CLUSTER, isClusterOnly } from './routability.js';
 import { serviceOf, unusableAddress } from './service.js';
@@ -113,7 +113,8 @@ export function isAssigned({ type, value }: GatewayAddress, assigned: GatewayAdd
 
 function addressesOf(instance: GatewayInstance): readonly Address[] {
   const { extraContext, controller, shared, renderSubject } = instance;
-  if (isSharedGateway(extraContext, renderSubject)) return statusAddresses(extraContext, controller, shared);
+  const sharedContext = sharedContextOf(extraContext, renderSubject);
+  if (sharedContext) return statusAddresses(sharedContext, controller, shared);
   const { hasServices, useListenerPorts, bindAddresses } = gatewaySettings(extraContext);
   const service = serviceOf(instance);
   if (service) return serviceAddresses(service);

@@ -1,4 +1,5 @@
 import { sha256, unique } from 'rendergate';
+import { classContexts } from '../../common/extra-classes.js';
 import { serviceAddresses } from '../../common/addresses.js';
 import { isPort, listOf, quote } from '../../common/fields.js';
 import { objectKey } from '../../common/instance.js';
@@ -111,9 +112,12 @@ export function unusableAddress(
 function ingressAddresses({ extraContext, controller }: GatewayInstance): unknown[] {
   const { hasServices, useListenerPorts } = gatewaySettings(extraContext);
   if (useListenerPorts && !hasServices) return [];
-  const { publishService, publishedAddresses } = extraContext;
-  const services = publishService ? controller.services.get(String(publishService)) : [];
-  const published = [...listOf(publishedAddresses), ...services.flatMap(serviceAddresses)];
+  const contexts = classContexts(extraContext);
+  const services = contexts.flatMap(({ publishService }) =>
+    publishService ? controller.services.get(publishService) : [],
+  );
+  const fixed = contexts.flatMap(({ publishedAddresses }) => listOf(publishedAddresses));
+  const published = [...fixed, ...services.flatMap(serviceAddresses)];
   return [...published.map(({ ip }) => ip), ...services.flatMap(requestedAddresses)];
 }
 

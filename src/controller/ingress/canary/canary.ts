@@ -9,7 +9,7 @@ import { type Rank, winnerOf } from '../../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../../common/claims.js';
 import { objectKey, SAME_IN_NGINX, silenced, warn } from '../../common/instance.js';
 import { publishServices } from '../../features/zones/services.js';
-import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
+import { ingressEntryPoint } from '../../common/traffic.js';
 import { WEIGHT_SCALE } from '../../features/canary/feature.js';
 import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
 import { requiredSettings } from './access.js';
@@ -28,6 +28,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
   const {
     shared,
     renderSubject: { namespace },
+    extraContext: { extraClass },
   } = instance;
   const { canaryWeight: weight = 0, canaryWeightTotal: total = 100 } = settings;
   // ingress-nginx sends all requests to such a canary.
@@ -72,6 +73,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
   const threshold = Math.ceil((Math.min(weight, total) * WEIGHT_SCALE) / total);
   shared.publish('canary-plan', objectKey(instance), {
     backends,
+    ...(extraClass && { extraClass }),
     rank,
     routes: claims.map(({ index, key }) => ({ index, key })),
     selection,
@@ -186,7 +188,7 @@ function declareCanary(
   const [, exact, host = '', path] = /^(=?)([^/]*)(.*)$/.exec(key) ?? [];
   const when = [header && `header ${header}`, cookie && `cookie ${cookie}`, `${(100 * threshold) / WEIGHT_SCALE}%`];
   instance.traffic.canary({
-    entryPoint: INGRESS_ENTRY_POINT,
+    entryPoint: ingressEntryPoint(instance.extraContext),
     table: host,
     host,
     path: path || '/',

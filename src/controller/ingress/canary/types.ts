@@ -8,6 +8,8 @@ export interface CanaryPlan {
   backends: CanaryBackend[];
   /** `index` is the route's place in `backends`. */
   routes: { index: number; key: string }[];
+  /** Unset at the main address. */
+  extraClass?: string;
   rank: Rank;
   selection: Pick<CanaryClaim, 'cookie' | 'header' | 'pattern' | 'value'>;
   threshold: number;

@@ -53,5 +53,9 @@ export function hostRedirects(
   plan: IngressPlan | undefined,
 ): { name: string; host: string; backend: string }[] {
   const redirects = servedAliases(instance, plan).filter(({ redirect }) => redirect);
-  return redirects.map(({ name, host }) => ({ name, host, backend: `redirect:${name}` }));
+  return redirects.map(({ name, host }) => ({ name, host, backend: redirectBackend(name, plan?.extraClass) }));
+}
+
+export function redirectBackend(host: string, extraClass: string | undefined): string {
+  return extraClass === undefined ? `redirect:${host}` : `redirect:${host}:${extraClass}`;
 }

@@ -7,8 +7,9 @@ import type { IngressInstance } from '../types.js';
 /** Claims hosts against the routes of the shared Gateway. A delegate of one path cannot keep the whole host from them. */
 export function keepFromRoutes(instance: IngressInstance, settings: Settings, names: string[], rank: Rank): void {
   if (!instance.extraContext.sharedGateway) {
-    const message =
-      'prefer-routes has no effect without a shared Gateway; ask the operator to set extraContext.sharedGateway';
+    const { extraClass } = instance.extraContext;
+    const setting = `extraContext.${extraClass === undefined ? '' : `extraIngressClasses.${extraClass}.`}sharedGateway`;
+    const message = `prefer-routes has no effect without a shared Gateway; ask the operator to set ${setting}`;
     if (settings.preferRoutes) warn(instance, 'NoSharedGateway', message);
     return;
   }

@@ -5,7 +5,7 @@ import { isOtherNamespace, ownerOf } from '../../common/claims.js';
 import { wildcardOf } from '../../common/hostnames.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import { reportNewDefault } from '../../common/new-defaults.js';
-import { INGRESS_ENTRY_POINT } from '../../common/traffic.js';
+import { ingressEntryPoint } from '../../common/traffic.js';
 import { listenerCertificates } from '../../features/shared-gateway/cells.js';
 import { ingressPlanOf } from '../claims.js';
 import type { IngressPlan } from '../types.js';
@@ -81,6 +81,7 @@ function publishForNeighbors(instance: ServingInstance, plan: IngressPlan, liste
 /** Several Ingresses of a namespace can publish one choice. Returns the groups of lines that this one may have to write. */
 export function publishChoices(instance: Instance, own: Publisher, choices: Choice[]): LineGroup[] {
   const { shared, traffic } = instance;
+  const entryPoint = ingressEntryPoint(instance.extraContext);
   const groups = new Map<string, LineGroup>();
   for (const { name, offer } of choices) {
     if (isOtherNamespace(instance, offer.rank ?? undefined) || isImplied(instance, name, offer)) continue;
@@ -92,7 +93,7 @@ export function publishChoices(instance: Instance, own: Publisher, choices: Choi
     const files = certificates.map(({ file }) => file);
     shared.publish('served', name, { rank: own.rank, ...(isWildcard && { files, hasEcdsa }) }, { rank, title });
     for (const { secret } of certificates) {
-      traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: name, secret, rank, names, outOfDate });
+      traffic.certificate({ entryPoint, host: name, secret, rank, names, outOfDate });
     }
     if (isWildcard) continue;
     if (!hasEcdsa) shared.publish(`rsa-hosts ${wildcardOf(name)}`, name, name);

@@ -124,7 +124,7 @@ passthrough-map:
     - $.metadata.annotations['rendergate.dev/ssl-passthrough']
     - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
   templateFile: ingress/hosts/passthrough-map.eta
-  consumes: [passthrough]
+  consumes: [routing, passthrough]
 passthrough-backends:
   sources: [ingresses]
   group: backends

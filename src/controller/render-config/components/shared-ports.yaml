@@ -1,7 +1,7 @@
 shared-hosts:
   sources: [gateways, httproutes, grpcroutes]
   requires: [gatewayclasses, gateways]
-  whenAnySetting: [sharedGateway]
+  whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway]
   group: shared-hosts
   kind: text
   templateFile: shared-ports/hosts.eta
@@ -11,7 +11,7 @@ shared-hosts:
 gateway-hosts-map:
   sources: [httproutes, grpcroutes]
   requires: [gatewayclasses, gateways]
-  whenAnySetting: [sharedGateway]
+  whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway]
   group: gateway-hosts-map
   kind: map
   templateFile: shared-ports/hosts-map.eta
@@ -21,7 +21,7 @@ gateway-hosts-map:
 gateway-wildcards-map:
   sources: [httproutes, grpcroutes]
   requires: [gatewayclasses, gateways]
-  whenAnySetting: [sharedGateway]
+  whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway]
   group: gateway-wildcards-map
   kind: map
   templateFile: shared-ports/wildcards-map.eta
@@ -30,7 +30,7 @@ gateway-wildcards-map:
 shared-certificate-offers:
   sources: [gateways, listenersets]
   requires: [gatewayclasses, gateways]
-  whenAnySetting: [sharedGateway]
+  whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway]
   group: shared-tls
   kind: text
   templateFile: shared-ports/offers.eta
@@ -41,7 +41,7 @@ shared-certificate-offers:
 shared-host-certificates:
   sources: [gateways, listenersets]
   requires: [gatewayclasses, gateways]
-  whenAnySetting: [sharedGateway]
+  whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway]
   group: host-certificates
   kind: text
   templateFile: shared-ports/chosen.eta
@@ -50,7 +50,7 @@ shared-host-certificates:
 shared-crt-list:
   sources: [gateways, listenersets]
   requires: [gatewayclasses, gateways]
-  whenAnySetting: [sharedGateway]
+  whenAnySetting: [sharedGateway, extraIngressClasses.*.sharedGateway]
   group: crt-list
   kind: crtList
   templateFile: shared-ports/crt-list.eta

@@ -3,6 +3,7 @@
 import { IS_DEFAULT } from '../../../cluster/webhook/default-class.js';
 import type { RenderConfig } from '../../../config/render-config.js';
 import { valueAt } from '../../../config/schema/schema-issues.js';
+import { controllersOf } from '../../../config/shipped-contract.js';
 import { type Manifest, NAME } from '../../../install/manifest.js';
 import { ANNOTATIONS_OF_VALUES } from '../../../install/shared-gateway.js';
 import type { Values } from '../../../install/values-schema.js';
@@ -98,7 +99,7 @@ function isPruned(stored: Stored, { extraContext }: RenderConfig, namespace: str
   if (annotationOf(stored, 'helm.sh/resource-policy') === 'keep') return false;
   if (stored.kind === 'Gateway') return stored.namespace === namespace;
   const { controller, controllerName } = fieldsOf(stored.value['spec']);
-  return (controller ?? controllerName) === extraContext['controller'];
+  return controllersOf(stored.kind, extraContext).includes(String(controller ?? controllerName));
 }
 
 function annotationOf({ value }: Stored, name: string): unknown {
