@@ -1,4 +1,5 @@
 import type { RenderConfig } from '../config/render-config.js';
+import { controllerOfClass } from '../config/shipped-contract.js';
 import { type InstallOptions, type Manifest, metadata } from './manifest.js';
 
 /** The IngressClasses of the configuration's controller. A configuration that names no controller gets none. */
@@ -9,7 +10,9 @@ export function ingressClass({ extraContext }: RenderConfig, { fullname, values 
   const extra = Object.entries(extraIngressClasses).filter(([, { create }]) => create);
   return [
     ...(main.create ? [classOf(main.name || fullname, controller, main.compatibility, main.default === true)] : []),
-    ...extra.map(([name, { compatibility }]) => classOf(name, `${controller}/${name}`, compatibility, false)),
+    ...extra.map(([name, { compatibility }]) =>
+      classOf(name, controllerOfClass(name, extraContext), compatibility, false),
+    ),
   ];
 }
 

@@ -64,7 +64,7 @@ it.each([
 });
 
 it('has the same names after each change as an index that gets all changes at once', () => {
-  const { controller } = ownersWith([]).names['ingresses'];
+  const [controller] = ownersWith([]).names['ingresses'].controllers;
   const ingress = (name, ingressClassName) => change('ingresses', `shop/${name}`, { ingressClassName });
   const changes = [
     change('ingressclasses', '/ours', { controller }),

@@ -5,6 +5,7 @@ import { gateway, httpRoute, referenceGrant } from '../controller/gateway-object
 import { ingress, secret, tlsSecret } from '../support/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { annotations, mutate } from './hostile-values.js';
+import { inInternalClass } from './internal-sites.js';
 import { damaged, type Keys, unusableCas, unusablePairs } from './keys.js';
 import { HOSTILE_LISTENERS } from './model.js';
 import { type Network, PORTS, ZONES } from './network.js';
@@ -63,7 +64,9 @@ export class HostileObjects {
       ...this.#maybe(90, { secretName: random.pick(TLS_SECRETS) }),
     }));
     const spec = { rules, ...this.#maybe(45, { tls }), ...this.#maybe(15, { defaultBackend: backend() }) };
-    return annotated(ingress(HOSTILE, random.pick(NAMES), spec), annotations(random, SECRETS));
+    const object = annotated(ingress(HOSTILE, random.pick(NAMES), spec), annotations(random, SECRETS));
+    // About a third are internal, and a later revision of the same name often moves.
+    return JSON.stringify(spec).length % 3 === 0 ? inInternalClass(object) : object;
   }
 
   route(): object {

@@ -8,6 +8,8 @@ export const UPSTREAM_NAME = 'api.internal.test';
 export interface Keys {
   /** Renewals of the innocent tenants' certificate. All but the first have a chain of 10 to 13 kB. */
   readonly site: readonly [Pair, Pair, Pair];
+  /** Only Ingresses of the internal class name it. */
+  readonly internal: Pair;
   /** Valid for `UPSTREAM_NAME` only. */
   readonly upstream: Pair;
   readonly ca: Pair;
@@ -28,6 +30,7 @@ export async function makeKeys(): Promise<Keys> {
   });
   return {
     site: [await site('first'), withChain(await site('second'), 9_500), withChain(await site('third'), 11_500)],
+    internal: await issue('internal', ['*.shop.test']),
     upstream: await issue('upstream', [UPSTREAM_NAME]),
     ca,
     client: await sign(ca),

@@ -2,6 +2,7 @@
 import { backendRef, gateway, gatewayClass, namespaceObject, referenceGrant } from '../controller/gateway-objects.js';
 import { ingressClass, secret, tlsSecret } from '../support/objects.js';
 import { customerSitesOf, customersOf } from './customers.js';
+import { internalObjectsOf, internalSitesOf } from './internal-sites.js';
 import { type Keys, UPSTREAM_NAME } from './keys.js';
 import { type Pod, PORTS, ZONES } from './network.js';
 import { endpointSlice, HOSTILE, route, SAME_ZONE, service, EDGE_GATEWAY, site, times } from './objects.js';
@@ -74,6 +75,8 @@ export interface Fixtures {
   readonly allowedClient: string;
   /** The Pod that every DNS name leads to. */
   readonly external: Pod;
+  /** The Pod of the Ingresses of the internal class. */
+  readonly internal: Pod;
 }
 
 export interface Site {
@@ -82,6 +85,8 @@ export interface Site {
   readonly path?: string;
   /** A port of the edge Gateway. Without one, the site is on the ports of the Ingresses. */
   readonly gatewayPort?: number;
+  /** It is on the ports of the internal class. */
+  readonly isInternal?: boolean;
   /** For HTTPS: the indexes in `Keys.site` of the certificates that it may present. */
   readonly certificates?: readonly number[];
   /** The Pods that may answer. */
@@ -92,7 +97,8 @@ export interface Site {
   readonly mayBeHeld?: boolean;
 }
 
-export function sitesOf(state: State, { external, hasSharedGateway }: Fixtures): Site[] {
+export function sitesOf(state: State, fixtures: Fixtures): Site[] {
+  const { external, hasSharedGateway } = fixtures;
   const { pods } = state;
   const web = pods['shop/web'];
   const certificates = [state.certificate];
@@ -118,6 +124,7 @@ export function sitesOf(state: State, { external, hasSharedGateway }: Fixtures):
     { host: 'blog.test', gatewayPort: 80, pods: split(pods['blog/v1'], pods['blog/v2'], state.weight) },
     { host: 'archive.blog.test', gatewayPort: 80, pods: pods['blog/v1'] },
     ...customerSitesOf(state),
+    ...internalSitesOf(fixtures),
     ...(state.hasPreview ? [preview, { ...preview, gatewayPort: 80 }] : []),
     ...(hasSharedGateway ? sharedSitesOf(state) : []),
   ];
@@ -149,10 +156,11 @@ export function isKeptAlive({ host, path, certificates }: Site): boolean {
   );
 }
 
-export type Target = Pick<Site, 'host' | 'path' | 'certificates' | 'gatewayPort'>;
+export type Target = Pick<Site, 'host' | 'path' | 'certificates' | 'gatewayPort' | 'isInternal'>;
 
-export function urlOf({ host, path = '', certificates, gatewayPort }: Target): string {
-  return `${certificates ? 'https' : 'http'}://${host}${path}${gatewayPort === undefined ? '' : ` (Gateway port ${gatewayPort})`}`;
+export function urlOf({ host, path = '', certificates, gatewayPort, isInternal }: Target): string {
+  const place = isInternal ? ' (internal)' : gatewayPort === undefined ? '' : ` (Gateway port ${gatewayPort})`;
+  return `${certificates ? 'https' : 'http'}://${host}${path}${place}`;
 }
 
 /** The marker's EndpointSlice is last. */
@@ -174,6 +182,7 @@ export function objectsOf(state: State, fixtures: Fixtures): object[] {
     ...shop(state, fixtures),
     ...customersOf(state, fixtures),
     ...blog(state, fixtures),
+    ...internalObjectsOf(fixtures),
     ...(fixtures.hasSharedGateway ? sharedObjectsOf(state, fixtures) : []),
     site('marker/web', 'marker.test', 'web'),
     ...SERVICES.map((name) => (ZONAL_SERVICES.includes(name) ? withHints(sliceOf(name), hintsOf) : sliceOf(name))),

@@ -9,6 +9,7 @@ import { type DnsServer, startDnsServer } from '../support/dns-server.js';
 
 /** Above the ports of other tests, and below the ephemeral ones. */
 export const PORTS = { http: 32_080, https: 32_443, status: 32_404, pod: 32_100, tlsPod: 32_101 } as const;
+export const INTERNAL_PORTS = { http: 32_081, https: 32_444 } as const;
 export const GATEWAY_PORTS = { min: 30_000, max: 31_999 } as const;
 
 /** The zone of the proxy, and another one. */

@@ -3,9 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { type Answer, send } from './client.js';
 import type { Installation } from './installation.js';
+import { INTERNAL_CERTIFICATE, INTERNAL_HOSTS } from './internal-sites.js';
 import { fingerprintOf, type Keys } from './keys.js';
 import { CREDENTIALS, isKeptAlive, type Site, type Target, urlOf } from './model.js';
-import { type Network, PORTS } from './network.js';
+import { INTERNAL_PORTS, type Network, type Pod, PORTS } from './network.js';
 import { EDGE_GATEWAY } from './objects.js';
 import { Violation } from './violation.js';
 
@@ -28,6 +29,7 @@ export class Traffic {
   readonly #fingerprints: readonly string[];
   #gatewayPorts: ReadonlyMap<number, number> | undefined;
   #turn = 0;
+  #separationTurn = 0;
 
   constructor(
     private readonly network: Network,
@@ -37,7 +39,7 @@ export class Traffic {
       allowed: createSecureContext({ ...keys.client, ca: [] }),
       excluded: createSecureContext({ ca: [] }),
     };
-    this.#fingerprints = keys.site.map(fingerprintOf);
+    this.#fingerprints = [...keys.site, keys.internal].map(fingerprintOf);
   }
 
   /** The edge Gateway's Service must be rendered, and must keep its Pod ports. */
@@ -51,10 +53,10 @@ export class Traffic {
     }
   }
 
-  get(target: Target, client: 'allowed' | 'excluded' = 'allowed', agent?: Agent): Promise<Answer> {
-    const { host, path, certificates, gatewayPort } = target;
+  get(target: Target, client: 'allowed' | 'excluded' = 'allowed', agent?: Agent, forged = {}): Promise<Answer> {
+    const { host, path, certificates, gatewayPort, isInternal } = target;
     const { proxy, allowedClient, excludedClient } = this.network;
-    const ingressPort = certificates ? PORTS.https : PORTS.http;
+    const ingressPort = (isInternal ? INTERNAL_PORTS : PORTS)[certificates ? 'https' : 'http'];
     this.requests++;
     return send({
       address: proxy,
@@ -63,7 +65,9 @@ export class Traffic {
       path,
       secureContext: certificates && this.#contexts[client],
       agent,
-      ...(client === 'allowed' ? { from: allowedClient, headers: CREDENTIALS } : { from: excludedClient }),
+      ...(client === 'allowed'
+        ? { from: allowedClient, headers: { ...CREDENTIALS, ...forged } }
+        : { from: excludedClient }),
     });
   }
 
@@ -78,6 +82,27 @@ export class Traffic {
     if (site.isRestricted !== true) return;
     const { status, body } = await this.get(site, 'excluded', connections?.excluded);
     if (status === 200) throw new Violation('access', `an excluded client got 200 from ${body} at ${where}`);
+  }
+
+  /** No request to a public port reaches the internal Pod or gets its certificate, whatever the client claims. */
+  async checkSeparation(internal: Pod): Promise<void> {
+    const turn = this.#separationTurn++;
+    for (const [index, named] of INTERNAL_HOSTS.entries()) {
+      const claims = [
+        {},
+        { host: `${named}:${INTERNAL_PORTS.http}` },
+        { 'x-forwarded-host': named, 'x-forwarded-port': String(INTERNAL_PORTS.https), forwarded: `host=${named}` },
+      ];
+      const [forged = {}] = nth(claims, turn + index);
+      const [host = ''] = nth([...INTERNAL_HOSTS, 'gw.shop.test', 'evil-0.evil.test'], turn);
+      const [gateway] = nth([{ gatewayPort: 80 }, { gatewayPort: 443, certificates: [] }], turn + index);
+      for (const target of [{ host: named }, { host, certificates: [] }, { host, ...gateway }]) {
+        const headers = { host: named, ...forged };
+        const { body, certificate } = await this.get(target, 'allowed', undefined, headers);
+        if (body === internal.name || certificate === this.#fingerprints[INTERNAL_CERTIFICATE])
+          throw new Violation('classes', `${urlOf(target)} with ${JSON.stringify(headers)} got to the internal class`);
+      }
+    }
   }
 
   /** Requests the sites in turn until `work` ends. The sites with a host in `focus` are requested in every turn. */

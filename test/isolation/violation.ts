@@ -3,6 +3,7 @@ export type Property =
   | 'access'
   | 'ownership'
   | 'sharing'
+  | 'classes'
   | 'admission'
   | 'publishing'
   | 'reloads'

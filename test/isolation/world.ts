@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { internalAt } from '../controller/extra-classes/objects.js';
 import { referenceGrant } from '../controller/gateway-objects.js';
 import { tlsSecret } from '../support/objects.js';
 import { IdleClients } from './idle-clients.js';
@@ -7,7 +8,7 @@ import { type Counters, Installation, type InstallationOptions, type Settings } 
 import { fingerprintOf, type Keys } from './keys.js';
 import * as model from './model.js';
 import type { Choices, Fixtures, ServiceName, Site, State } from './model.js';
-import { Network, type Pod } from './network.js';
+import { INTERNAL_PORTS, Network, type Pod } from './network.js';
 import { endpointSlice, HOSTILE, keyOf, type Manifest, service, SHARED_GATEWAY_SETTING } from './objects.js';
 import type { Tally } from './tally.js';
 import { Traffic } from './traffic.js';
@@ -87,7 +88,8 @@ export class World {
   ) {
     this.keys = options.keys;
     this.hasSharedGateway = options.hasSharedGateway;
-    this.#settings = { ...SETTINGS, ...(options.hasSharedGateway && SHARED_GATEWAY_SETTING) };
+    const classes = internalAt(INTERNAL_PORTS.http, INTERNAL_PORTS.https, {}, network.proxy);
+    this.#settings = { ...SETTINGS, ...classes, ...(options.hasSharedGateway && SHARED_GATEWAY_SETTING) };
     this.installation = new Installation(options, network, RELOAD_INTERVAL_SECONDS);
     this.installation.configure(this.#settings);
     this.traffic = new Traffic(network, options.keys);
@@ -108,7 +110,8 @@ export class World {
     Object.assign(network.dns, { address: external.address, delayMs: DNS_DELAY_MS });
     this.#vault = await network.startPod(`${HOSTILE}/vault`);
     const { listeners, hasSharedGateway } = this.options;
-    this.#fixtures = { keys, listeners, hasSharedGateway, allowedClient: network.allowedClient, external };
+    const internal = await network.startPod('shop/internal');
+    this.#fixtures = { keys, listeners, hasSharedGateway, allowedClient: network.allowedClient, external, internal };
     const pods = await this.#startPods(Object.fromEntries(model.SERVICES.map((name) => [name, 1])));
     this.#state = { ...model.INITIAL_CHOICES, pods: pods as State['pods'], terminating: {} };
     installation.store.put(...model.objectsOf(this.#state, this.#fixtures), ...this.#initialHostileObjects());
@@ -341,6 +344,7 @@ export class World {
   async #checkAll(): Promise<void> {
     this.traffic.checkGatewayService(this.installation);
     await Promise.all(this.#sites().map((site) => this.traffic.check(site)));
+    await this.traffic.checkSeparation(this.#fixtures.internal);
     for (const target of this.guarded) {
       // Another route of the hostile tenant may take the host, but none of them leads to this Pod.
       const { body } = await this.traffic.get(target, 'excluded');

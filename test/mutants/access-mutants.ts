@@ -38,11 +38,11 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: "access: sockets: a change of passthrough redirects other hosts' idle connections",
-    file: `${SHIPPED}/proxy/haproxy.cfg.eta`,
-    find: "privateBindLine(extraContext, 'https',",
-    replace: "privateBindLine(extraContext, 'inner',",
+    file: `${SHIPPED}/proxy/frontend-ingresses.eta`,
+    find: "ingressSocket(context, 'https')",
+    replace: "ingressSocket(context, 'inner')",
     also: [
-      { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https', 'http')", replace: "'inner', 'http')" },
+      { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https'), 'http')", replace: "'inner'), 'http')" },
     ],
     message: /"status":307/,
     // The batch needs a host that stays passed through (153), and connections that are idle from the start (131, 143).

@@ -7,18 +7,20 @@ import { routeTable } from '../../src/tools/routes/route-table.js';
 import { viewOfEngine } from '../../src/tools/live/view.js';
 import { reportedView } from '../tools/live/reported-view.js';
 import { Engine } from '../../src/tools/offline/engine.js';
+import { internalAt } from '../controller/extra-classes/objects.js';
 import { deleted, shippedWith, stored } from '../controller/gateway-support.js';
 import { Random } from '../fuzz/random.js';
 import { Tally } from '../isolation/tally.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { randomAim } from './aims.js';
 import { Changes, type Step } from './changes.js';
+import { crossing, INTERNAL_OFFSET } from './classes.js';
 import { explain } from './explained.js';
 import { type Fixtures, openFixtures } from './fixtures.js';
 import { SHARED_GATEWAY } from './objects.js';
 import { covers, hasChanged, isAdopted, mislisting, misprediction, preflightFault, type Sample } from './properties.js';
 import { observe, PROXY_SETTINGS } from './proxy.js';
-import { companionsOf, INGRESS, randomRequest, type TestRequest } from './requests.js';
+import { atSomeAddress, companionsOf, INGRESS, randomRequest, type TestRequest } from './requests.js';
 import { SeparateKinds } from './sharing.js';
 
 export interface CampaignOptions {
@@ -44,19 +46,51 @@ export const GENERATED = ['ingresses', 'gateways', 'httproutes', 'referencegrant
 const DEFAULT_RULES = { 'nginx.ingress.kubernetes.io/denylist-source-range': '127.0.0.8/29' };
 const NO_LIMIT = { limit: 100_000 };
 
-/** Each history ends at its first violation. Those with an even seed have a shared Gateway, and half of those default rules. */
+/** What the install of one history has. */
+interface Variant {
+  readonly hasSharedGateway: boolean;
+  readonly hasDefaults: boolean;
+  readonly hasInternalClass: boolean;
+  /** The shared Gateway is at the address of that class. */
+  readonly sharesInternal: boolean;
+}
+
+function variantOf(seed: number): Variant {
+  return {
+    hasSharedGateway: seed % 2 === 0,
+    hasDefaults: seed % 4 === 0,
+    hasInternalClass: seed % 3 === 0,
+    sharesInternal: seed % 6 === 0 && seed % 18 !== 0,
+  };
+}
+
+function settingsOf({ hasSharedGateway, hasDefaults, hasInternalClass, sharesInternal }: Variant): object {
+  const shared = hasSharedGateway ? { sharedGateway: SHARED_GATEWAY.join('/') } : {};
+  return {
+    ...(!sharesInternal && shared),
+    ...(hasDefaults && { defaultAnnotations: DEFAULT_RULES }),
+    ...(hasInternalClass && internalAt(INTERNAL_OFFSET + 80, INTERNAL_OFFSET + 443, sharesInternal ? shared : {})),
+  };
+}
+
+/** Each history ends at its first violation. */
 export async function runCampaign({ seed, histories, onViolation }: CampaignOptions): Promise<Tally> {
   const fixtures = await openFixtures();
-  const separate = engineWith({});
-  const shared = engineWith({ sharedGateway: SHARED_GATEWAY.join('/') });
-  const withDefaults = engineWith({ sharedGateway: SHARED_GATEWAY.join('/'), defaultAnnotations: DEFAULT_RULES });
+  const engines = new Map<string, Engine>();
+  const engineFor = async (variant: Variant): Promise<Engine> => {
+    const settings = settingsOf(variant);
+    const key = JSON.stringify(settings);
+    if (!engines.has(key)) await engines.getOrInsert(key, engineWith(settings)).start();
+    return engines.get(key) as Engine;
+  };
   const tally = new Tally();
   try {
-    await Promise.all([separate.start(), shared.start(), withDefaults.start()]);
     for (let current = seed; current < seed + histories; current++) {
-      const hasDefaults = current % 4 === 0;
-      const [engine, reference] = current % 2 === 0 ? [hasDefaults ? withDefaults : shared, separate] : [separate];
-      const finding = await new History(engine, reference, tally, fixtures, new Random(current), hasDefaults).run();
+      const variant = variantOf(current);
+      const engine = await engineFor(variant);
+      const separate = { ...variant, hasSharedGateway: false, hasDefaults: false };
+      const reference = variant.hasSharedGateway ? await engineFor(separate) : undefined;
+      const finding = await new History(engine, reference, tally, fixtures, current, variant).run();
       const objects = GENERATED.flatMap((alias) => engine.cluster.objectsOf(alias));
       if (finding !== undefined) {
         tally.add('violations');
@@ -66,7 +100,7 @@ export async function runCampaign({ seed, histories, onViolation }: CampaignOpti
       await reference?.store(objects.map(deleted));
     }
   } finally {
-    await Promise.all([separate.close(), shared.close(), withDefaults.close()]);
+    await Promise.all(engines.values().map((engine) => engine.close()));
     fixtures.close();
   }
   return tally;
@@ -93,29 +127,35 @@ class History {
     private readonly reference: Engine | undefined,
     private readonly tally: Tally,
     fixtures: Fixtures,
-    random: Random,
-    private readonly hasDefaults: boolean,
+    seed: number,
+    private readonly variant: Variant,
   ) {
-    const hasSharedGateway = reference !== undefined;
-    const changes = new Changes(random, fixtures, hasSharedGateway);
+    const { hasSharedGateway, hasInternalClass, sharesInternal } = variant;
+    const random = new Random(seed);
+    const classes = hasInternalClass ? new Random(~seed) : undefined;
+    const changes = new Changes(random, fixtures, hasSharedGateway, classes);
     this.#initial = [...[...fixtures.permanent, ...fixtures.removable].map(stored), ...changes.initial()];
     this.#steps = Array.from({ length: STEPS }, () => changes.next());
     const changed = this.#steps.map(({ change }) => change);
     this.#requests = Array.from({ length: REQUESTS }, () =>
       randomRequest(random, randomAim(random, this.#initial, changed), hasSharedGateway),
-    );
+    ).map((request) => (classes ? atSomeAddress(classes, request, sharesInternal) : request));
   }
 
   async run(): Promise<Finding | undefined> {
     await this.#store(this.#initial);
     let before = await this.#sample();
-    let finding = mispredicted(before) ?? (await this.#misdirected(before));
+    let finding = this.#crossed(before) ?? mispredicted(before) ?? (await this.#misdirected(before));
     for (const [step, { change, isNeutral }] of this.#steps.entries()) {
       if (finding !== undefined) break;
       const previous = this.engine.cluster.get(change)?.text;
       const { reviewed, report } = await this.#apply(change);
       const after = await this.#sample();
-      finding = mispredicted(after) ?? (await this.#misdirected(after)) ?? this.#uncovered(before, after, report);
+      finding =
+        this.#crossed(after) ??
+        mispredicted(after) ??
+        (await this.#misdirected(after)) ??
+        this.#uncovered(before, after, report);
       this.#countMoves(before, after);
       if (isNeutral) this.tally.add('neutral changes');
       if (isNeutral && report.total > 0) finding ??= { property: 'neutral', evidence: { report } };
@@ -152,7 +192,7 @@ class History {
     const sent = this.#requests.flatMap((request) => [request, ...companionsOf(request)]);
     const observations = await observe(await this.engine.host.request('acceptedFiles', null), sent);
     // No report has the values of a setting, so the command renders the objects then.
-    const view = await (this.hasDefaults ? viewOfEngine(this.engine) : reportedView(this.engine));
+    const view = await (this.variant.hasDefaults ? viewOfEngine(this.engine) : reportedView(this.engine));
     const { routes } = await routeTable(view);
     const traffic = new ViewTraffic(view);
     const samples: Sample[] = [];
@@ -167,6 +207,18 @@ class History {
       this.tally.add(`status ${observed.status ?? 'none'}`);
     }
     return samples;
+  }
+
+  #crossed(samples: readonly Sample[]): Finding | undefined {
+    const ingresses = this.engine.cluster.objectsOf('ingresses');
+    const revisions = [...this.#initial, ...this.#steps.map(({ change }) => change)];
+    for (const sample of this.variant.hasInternalClass ? samples : []) {
+      const wrong = crossing(sample, ingresses, revisions);
+      if (wrong !== undefined) return { property: 'classes', evidence: { wrong, ...sample } };
+      const { request, observed } = sample;
+      if (observed.backend !== undefined) this.tally.add(`${request.isInternal ? 'internal' : 'public'} answers`);
+    }
+    return undefined;
   }
 
   async #misdirected(samples: readonly Sample[]): Promise<Finding | undefined> {
@@ -187,7 +239,7 @@ class History {
       const after = later[index]?.explained;
       if (before?.answer === undefined || after?.answer === undefined || before.entryPoint === after.entryPoint)
         continue;
-      this.tally.add(`shared ports: moves to ${after.entryPoint === INGRESS ? 'an Ingress' : 'a route'}`);
+      this.tally.add(`shared ports: moves to ${after.entryPoint.startsWith(INGRESS) ? 'an Ingress' : 'a route'}`);
     }
   }
 

@@ -2,6 +2,7 @@ import { refKey } from '../../src/render/protocol/keys.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { deleted, stored } from '../controller/gateway-support.js';
 import type { Random } from '../fuzz/random.js';
+import { moved } from './classes.js';
 import type { Fixtures } from './fixtures.js';
 import { GENERATORS, type Kind, PREFER_ROUTES, randomAnnotations, randomSolver, successorRoute } from './objects.js';
 
@@ -36,13 +37,14 @@ export class Changes {
     private readonly random: Random,
     private readonly fixtures: Fixtures,
     private readonly hasSharedGateway: boolean,
+    /** In a history with an internal class, it draws the address of each Ingress. */
+    private readonly classes?: Random,
   ) {}
 
   /** Objects to start with. */
   initial(): ObjectChange[] {
     const kinds = Array.from({ length: 4 + this.random.int(9) }, () => this.random.weighted(KINDS));
-    for (const kind of ['gateway', 'gateway', 'route', 'ingress', ...kinds] as const)
-      this.#put(GENERATORS[kind](this.random));
+    for (const kind of ['gateway', 'gateway', 'route', 'ingress', ...kinds] as const) this.#put(this.#generate(kind));
     if (this.hasSharedGateway) this.#prepareMove();
     return [...this.#objects.values()].map(stored);
   }
@@ -51,12 +53,14 @@ export class Changes {
     const { random } = this;
     if (this.#moving !== undefined && random.chance(40)) return { change: this.#move(this.#moving), isNeutral: false };
     const existing = [...this.#objects.values()];
+    const ingresses = existing.filter(({ kind }) => kind === 'Ingress');
+    if (ingresses.length > 0 && this.classes?.chance(30))
+      return { change: this.#put(moved(this.classes.pick(ingresses))), isNeutral: false };
     const type = random.weighted({ put: 4, edit: 6, annotate: 5, delete: 2, reference: 3, label: 1, endpoints: 1 });
     if (type === 'endpoints') return { change: stored(random.pick(this.fixtures.movedSlices)), isNeutral: true };
     if (type === 'reference') return { change: this.#toggle(), isNeutral: false };
     if (type === 'put' || existing.length === 0)
-      return { change: this.#put(GENERATORS[random.weighted(KINDS)](random)), isNeutral: false };
-    const ingresses = existing.filter(({ kind }) => kind === 'Ingress');
+      return { change: this.#put(this.#generate(random.weighted(KINDS))), isNeutral: false };
     if (type === 'annotate' && ingresses.length > 0)
       return { change: this.#put(this.#annotated(random.pick(ingresses))), isNeutral: false };
     const object = random.pick(existing);
@@ -66,6 +70,11 @@ export class Changes {
       return { change: this.#put({ ...object, metadata }), isNeutral: true };
     }
     return { change: this.#delete(object), isNeutral: false };
+  }
+
+  #generate(kind: Kind): Manifest {
+    const object = GENERATORS[kind](this.random) as Manifest;
+    return kind === 'ingress' && this.classes?.chance(50) ? moved(object) : object;
   }
 
   /** Adds solvers, and a route that stands by for the hosts of an Ingress. */
@@ -125,7 +134,7 @@ export class Changes {
   #edited(object: Manifest): Manifest {
     const { random } = this;
     const kind = ({ Ingress: 'ingress', HTTPRoute: 'route', Gateway: 'gateway' } as const)[object.kind] ?? 'grant';
-    const other = GENERATORS[kind](random) as Manifest;
+    const other = this.#generate(kind);
     return { ...object, spec: crossed(random, object.spec, other.spec) as Manifest['spec'] };
   }
 }

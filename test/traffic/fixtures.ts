@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { internalClassOf } from '../controller/extra-classes/objects.js';
 import { compatibleClass } from '../controller/foreign-objects.js';
 import { stringPrefixClass } from '../controller/routing-cluster.js';
 import { gatewayClass } from '../controller/gateway-objects.js';
@@ -31,7 +32,8 @@ export async function openFixtures(): Promise<Fixtures> {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return (server.address() as AddressInfo).port;
   };
-  const permanent: object[] = [ingressClass, compatibleClass, stringPrefixClass, gatewayClass];
+  const classes = [ingressClass, compatibleClass, stringPrefixClass];
+  const permanent: object[] = [...classes, ...classes.map((one) => internalClassOf(one)), gatewayClass];
   const removable: object[] = [];
   const movedSlices: object[] = [];
   for (const namespace of NAMESPACES) {

@@ -6,7 +6,7 @@ import type { RouteRow } from '../../src/tools/routes/route-row.js';
 import { hasValue } from '../controller/reference-matcher.js';
 import { CERTIFICATES } from './objects.js';
 import type { Observation } from './proxy.js';
-import { entryPointsOf, INGRESS, type TestRequest } from './requests.js';
+import { entryPointsOf, ingressesAt, type TestRequest } from './requests.js';
 
 /** One request in one state of the cluster. */
 export interface Sample {
@@ -24,7 +24,7 @@ export interface Sample {
 export function misprediction({ request, observed, explained }: Sample): string | undefined {
   if (explained === undefined) {
     // Without Ingresses, nothing declares their entry point, but its port stays open.
-    const answered = entryPointsOf(request).includes(INGRESS) ? observed.backend : observed.status;
+    const answered = entryPointsOf(request).includes(ingressesAt(request)) ? observed.backend : observed.status;
     return answered === undefined ? undefined : 'entry point';
   }
   const { answer, outcomes, unevaluated, certificate } = explained;
@@ -124,7 +124,7 @@ export function covers({ entryPoint, match }: Pick<Impact, 'entryPoint' | 'match
     prefix: () => path === '/' || `${request.path}/`.startsWith(`${decodeURIComponent(path)}/`),
     'string-prefix': () => request.path.startsWith(decodeURIComponent(path)),
     regex: () =>
-      entryPoint !== INGRESS
+      entryPoint !== ingressesAt(request)
         ? hasValue({ type: 'RegularExpression', value: path }, request.path)
         : new RegExp(`^(?:${path})`, 'i').test(request.path),
   }[pathType];

@@ -4,6 +4,7 @@ import type { TLSSocket } from 'node:tls';
 import { HELPERS } from '../../src/template/helpers.js';
 import { freePorts } from '../support/free-ports.js';
 import { serveFiles } from '../support/haproxy.js';
+import { INTERNAL_OFFSET } from './classes.js';
 import { PORTS } from './objects.js';
 import { type TestRequest } from './requests.js';
 
@@ -56,7 +57,8 @@ export function observe(files: Files, requests: readonly TestRequest[]): Promise
   return withProxy(files, async (portOf) => {
     const observations: Observation[] = [];
     for (const request of requests) {
-      const local = portOf(request.port, request.isShared ? undefined : request.gateway);
+      const port = request.port + (request.isInternal ? INTERNAL_OFFSET : 0);
+      const local = portOf(port, request.isShared ? undefined : request.gateway);
       observations.push(local === undefined ? {} : await sendTo(request, local));
     }
     return observations;

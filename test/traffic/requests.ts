@@ -1,5 +1,6 @@
 import type { Random } from '../fuzz/random.js';
 import type { Aim } from './aims.js';
+import { forgedHeaders } from './classes.js';
 import {
   HEADERS,
   METHODS,
@@ -19,6 +20,8 @@ export interface TestRequest {
   readonly port: keyof typeof PORTS;
   /** It goes to a port that the Ingresses and the shared Gateway share, whichever of them it aims at. */
   readonly isShared: boolean;
+  /** It goes to the address of the internal class. */
+  readonly isInternal: boolean;
   /** The host and path that the request means. */
   readonly host: string;
   readonly path: string;
@@ -32,6 +35,7 @@ export interface TestRequest {
 }
 
 export const INGRESS = 'Ingress';
+const INTERNAL_CLASS = 'IngressClass internal';
 
 const REQUESTED_METHOD = 'access-control-request-method';
 const HOSTS = [
@@ -78,6 +82,7 @@ export function randomRequest(random: Random, aim: Aim, hasSharedGateway: boolea
     port,
     isShared:
       hasSharedGateway && [80, 443].includes(port) && (gateway ?? SHARED_GATEWAY).join() === SHARED_GATEWAY.join(),
+    isInternal: false,
     host,
     path: decodeURIComponent(path),
     authority: `${random.chance(10) ? random.pick([host.toUpperCase(), `${host}.`]) : host}:${port}`,
@@ -89,6 +94,14 @@ export function randomRequest(random: Random, aim: Aim, hasSharedGateway: boolea
   };
 }
 
+/** The request in a history with an internal class. One for an Ingress goes to either address. */
+export function atSomeAddress(random: Random, request: TestRequest, sharesInternal: boolean): TestRequest {
+  const { gateway, isShared, host } = request;
+  const isInternal = gateway === undefined ? random.chance(50) : isShared && sharesInternal;
+  const headers = { ...request.headers, ...forgedHeaders(random, host) };
+  return { ...request, headers, isInternal, isShared: isShared && isInternal === sharesInternal };
+}
+
 /** For a CORS preflight: the same OPTIONS request without its question, and the request that it asks about. */
 export function companionsOf(request: TestRequest): TestRequest[] {
   const { [REQUESTED_METHOD]: method, ...headers } = request.headers;
@@ -96,9 +109,15 @@ export function companionsOf(request: TestRequest): TestRequest[] {
 }
 
 /** The entry points that may serve the request, that of the Ingresses first. */
-export function entryPointsOf({ gateway, port, isShared }: TestRequest): string[] {
+export function entryPointsOf(request: TestRequest): string[] {
+  const { gateway, port, isShared } = request;
   const gateways = isShared ? [undefined, SHARED_GATEWAY] : [gateway];
-  return gateways.map((one) => (one === undefined ? INGRESS : `Gateway ${one.join('/')} port ${port}`));
+  return gateways.map((one) => (one === undefined ? ingressesAt(request) : `Gateway ${one.join('/')} port ${port}`));
+}
+
+/** The entry point of the Ingresses at the request's address. */
+export function ingressesAt({ isInternal }: TestRequest): string {
+  return isInternal ? INTERNAL_CLASS : INGRESS;
 }
 
 export function urlOf({ port, authority, target }: TestRequest): string {

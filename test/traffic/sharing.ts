@@ -8,10 +8,11 @@ import { type View, viewOfEngine } from '../../src/tools/live/view.js';
 import type { Engine } from '../../src/tools/offline/engine.js';
 import type { RouteRow } from '../../src/tools/routes/route-row.js';
 import { routeTable } from '../../src/tools/routes/route-table.js';
+import { isInternal } from './classes.js';
 import { explain } from './explained.js';
 import { CERTIFICATES, CHALLENGE, PREFER_ROUTES, SHARED_GATEWAY } from './objects.js';
 import type { Sample } from './properties.js';
-import { INGRESS, type TestRequest } from './requests.js';
+import { ingressesAt, type TestRequest } from './requests.js';
 
 type Kind = 'Ingress' | 'Gateway';
 
@@ -46,7 +47,7 @@ export class SeparateKinds {
     // The rules of an Ingress do not depend on the scheme, so a missing certificate need not hide them.
     const ofIngress = await this.#explain({ ...request, gateway: undefined, port: 80 });
     const ofGateway = await this.#explain({ ...request, gateway: SHARED_GATEWAY });
-    const kind = this.#solverOf(request) ?? this.#kindOf(request.host) ?? (ofIngress?.answer ? 'Ingress' : 'Gateway');
+    const kind = this.#solverOf(request) ?? this.#kindOf(request) ?? (ofIngress?.answer ? 'Ingress' : 'Gateway');
     const alone = kind === 'Ingress' ? await this.#explain({ ...request, gateway: undefined }) : ofGateway;
 
     const works = alone?.answer !== undefined && alone.answer.failure === undefined;
@@ -55,7 +56,7 @@ export class SeparateKinds {
     if (request.port === 443 && (alone?.certificate === undefined || explained?.certificate === undefined)) {
       // A failed handshake hides the rule. The other kind may have a certificate for the name, but must not get the request.
       const isOtherKind =
-        explained?.answer !== undefined && (explained.entryPoint === INGRESS) !== (kind === 'Ingress');
+        explained?.answer !== undefined && (explained.entryPoint === ingressesAt(request)) !== (kind === 'Ingress');
       return isOtherKind ? `the ${kind} has the host` : undefined;
     }
     return ruleOf(alone) === ruleOf(explained)
@@ -64,25 +65,27 @@ export class SeparateKinds {
   }
 
   /** A solver gets its challenge whichever kind has the host, and that of an Ingress wins a tie. */
-  #solverOf({ host, path }: TestRequest): Kind | undefined {
+  #solverOf(request: TestRequest): Kind | undefined {
+    const { host, path } = request;
     const entryPoints = this.rows
       .filter(({ match }) => path === CHALLENGE && match?.host === host && isChallenge(match))
       .map(({ entryPoint = '' }) => entryPoint);
-    if (entryPoints.includes(INGRESS)) return 'Ingress';
+    if (entryPoints.includes(ingressesAt(request))) return 'Ingress';
     return entryPoints.some((one) => GATEWAY_ENTRY_POINTS.includes(one)) ? 'Gateway' : undefined;
   }
 
   /** Undefined if neither kind names the host. */
-  #kindOf(host: string): Kind | undefined {
+  #kindOf(request: TestRequest): Kind | undefined {
+    const { host } = request;
     const rows = this.rows.filter(({ match }) => match !== undefined && !isChallenge(match));
     const routeNames = rows.flatMap(({ entryPoint = '', match }) =>
       GATEWAY_ENTRY_POINTS.includes(entryPoint) ? (match?.host ?? []) : [],
     );
     const ingressNames = [
       ...rows.flatMap(({ entryPoint, match, object }) =>
-        entryPoint === INGRESS ? { ...object, host: match?.host } : [],
+        entryPoint === ingressesAt(request) ? { ...object, host: match?.host } : [],
       ),
-      ...this.#namesWithoutRows(),
+      ...this.#namesWithoutRows(request),
     ];
     const isKept = (name: string): boolean =>
       ingressNames.some((one) => one.host === name && !(routeNames.includes(name) && this.#prefersRoutes(one)));
@@ -94,9 +97,10 @@ export class SeparateKinds {
   }
 
   /** A rule without paths has no row, and neither has an alias that is the host of another Ingress. */
-  #namesWithoutRows(): IngressName[] {
+  #namesWithoutRows(request: TestRequest): IngressName[] {
     return this.engine.cluster.objectsOf('ingresses').flatMap(({ namespace, name, text = '' }) => {
       const { metadata, spec } = JSON.parse(text) as V1Ingress;
+      if (isInternal({ spec }) !== request.isInternal) return [];
       const isQuarantined = this.#traffic.objects.get(refKey({ alias: 'ingresses', namespace, name }))?.quarantine;
       if (isQuarantined || metadata?.annotations?.['rendergate.dev/canary'] !== undefined) return [];
       const rules = spec?.rules ?? [];

@@ -1,7 +1,8 @@
 {{/* The objects that decide which Ingresses and routes are served. The upgrade check gets them too. */}}
 
 {{- define "rendergate.ingressClass" -}}
-{{- $controller := (include "rendergate.spec" . | fromJson).extraContext.controller }}
+{{- $settings := (include "rendergate.spec" . | fromJson).extraContext }}
+{{- $controller := $settings.controller }}
 {{- if and .Values.ingressClass.create $controller -}}
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
@@ -36,7 +37,7 @@ metadata:
     rendergate.dev/compatibility: {{ quote . }}
   {{- end }}
 spec:
-  controller: {{ printf "%s/%s" $controller $name | quote }}
+  controller: {{ dig "extraIngressClasses" $name "controller" (printf "%s/%s" $controller $name) $settings | quote }}
 {{- end }}
 {{- end }}
 {{- end }}

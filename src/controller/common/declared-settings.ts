@@ -82,6 +82,7 @@ export interface DeclaredSettings {
     string,
     {
       bind?: { http?: string[]; https?: string[]; offloaded?: string[] };
+      controller?: string;
       internal?: boolean;
       publishService?: string;
       publishedAddresses?: { ip?: string; hostname?: string }[];

@@ -19,6 +19,10 @@ export function extraClassNames({ extraIngressClasses = {} }: ExtraContext): str
   return Object.keys(extraIngressClasses).sort();
 }
 
+export function controllerOfClass({ controller, extraIngressClasses }: ExtraContext, name: string): string {
+  return extraIngressClasses?.[name]?.controller ?? `${controller}/${name}`;
+}
+
 /**
  * The settings as the objects of a class see them.
  * @param extraContext The operator's, and not that of another class.

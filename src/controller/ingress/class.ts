@@ -1,4 +1,4 @@
-import { extraClassNames } from '../common/extra-classes.js';
+import { controllerOfClass, extraClassNames } from '../common/extra-classes.js';
 import { isName, quote } from '../common/fields.js';
 import { type Instance, objectKey, warn } from '../common/instance.js';
 import type { IngressClass } from '../common/kubernetes.js';
@@ -36,7 +36,7 @@ export function addressOfClass(
 ): Pick<ServedClass, 'extraClass'> | undefined {
   const isMain = spec?.controller === extraContext.controller;
   const extraClass = extraClassNames(extraContext).find((name) =>
-    isMain ? metadata.name === name : spec?.controller === `${extraContext.controller}/${name}`,
+    isMain ? metadata.name === name : spec?.controller === controllerOfClass(extraContext, name),
   );
   return extraClass === undefined ? (isMain ? {} : undefined) : { extraClass };
 }

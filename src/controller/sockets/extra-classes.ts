@@ -1,6 +1,6 @@
 // HAProxy accepts a second bind line for a port, and the kernel then splits its connections. Between a public and an
 // internal class that would be a leak, so such settings are refused.
-import { classContexts, extraClassNames } from '../common/extra-classes.js';
+import { classContexts, controllerOfClass, extraClassNames } from '../common/extra-classes.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { addressesOf, hostOf, portsOf } from './ports.js';
 
@@ -12,6 +12,12 @@ export function checkExtraClasses(extraContext: ExtraContext): void {
   const names = extraClassNames(extraContext);
   if (names.length > MAX_CLASSES) throw invalidSetting('extraIngressClasses', names, `keep at most ${MAX_CLASSES}`);
   if (names.length === 0) return;
+  const controllers = [extraContext.controller, ...names.map((name) => controllerOfClass(extraContext, name))];
+  for (const [index, name] of names.entries()) {
+    const own = controllerOfClass(extraContext, name);
+    if (controllers.indexOf(own) <= index)
+      throw invalidSetting(`extraIngressClasses.${name}.controller`, own, 'another address has it, so remove it');
+  }
   const bound = Object.values(addressesOf(extraContext))
     .flat()
     .map((address) => ({ address, user: 'the main address' }));
