@@ -4,6 +4,7 @@ import type { OfflineCluster } from '../manifests/offline-cluster.js';
 import { UsageError } from '../util/usage-error.js';
 import type { ManifestObject } from '../manifests/manifest.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { ownValue } from '../config/schema/schema-issues.js';
 import { controllersOf } from '../config/shipped-contract.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import { valuesAt } from '../store/json-path.js';
@@ -19,6 +20,7 @@ export class IngressClasses {
     | { readonly ingresses: OwnedResource | undefined; readonly classes: OwnedResource; readonly controller: string }
     | undefined;
   readonly #controllers: readonly (string | undefined)[];
+  readonly #extraClasses: unknown;
 
   constructor(
     { watchedResources, extraContext }: RenderConfig,
@@ -26,6 +28,7 @@ export class IngressClasses {
   ) {
     const { controller } = extraContext;
     this.#controllers = controllersOf('IngressClass', extraContext);
+    this.#extraClasses = extraContext['extraIngressClasses'];
     const [ingresses, classes] = ['Ingress', 'IngressClass'].map((kind) =>
       watchOf({ apiVersion: NETWORKING, kind }, watchedResources),
     );
@@ -44,9 +47,11 @@ export class IngressClasses {
     return this.assumedNames.map((name) => {
       const replaced = objects.filter((one) => isIngressClass(one) && one.name === name);
       const isNginx = name.includes('nginx') || replaced.some(isForNginx);
+      // An Ingress without a class must not seem to be internal.
+      const isDefault = ownValue(this.#extraClasses, name) === undefined;
       const metadata = {
         name,
-        annotations: { [IS_DEFAULT]: 'true', ...(isNginx && { [COMPATIBILITY]: 'ingress-nginx' }) },
+        annotations: { [IS_DEFAULT]: String(isDefault), ...(isNginx && { [COMPATIBILITY]: 'ingress-nginx' }) },
       };
       const text = JSON.stringify({ apiVersion: NETWORKING, kind: 'IngressClass', metadata, spec: { controller } });
       return { alias: classes.alias, namespace: '', name, text };

@@ -15,6 +15,7 @@ import {
   SHARED_GATEWAY_GUIDE,
   TASKS,
   TUTORIAL,
+  TWO_CLASSES,
   yamlExamples,
 } from './pages.js';
 import { followPage, save } from './transcript.js';
@@ -29,7 +30,7 @@ afterEach(() => scratch.remove());
 
 const WITH_COMMANDS = PAGES.filter(
   (page) =>
-    ![TUTORIAL, PROMETHEUS_TUTORIAL, SHARED_GATEWAY_GUIDE, ...TASKS, ...LOGINS].includes(page) &&
+    ![TUTORIAL, PROMETHEUS_TUTORIAL, SHARED_GATEWAY_GUIDE, TWO_CLASSES, ...TASKS, ...LOGINS].includes(page) &&
     read(page).includes('```console'),
 );
 

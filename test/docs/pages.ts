@@ -31,10 +31,13 @@ export const SHARED_GATEWAY_GUIDE = 'docs/guides/shared-gateway.md';
 /** These run with oauth2-proxy, in a test of their own. */
 export const LOGINS = ['docs/tasks/browser-login.md', 'docs/tasks/private-gateway.md'];
 
+/** It starts in a cluster without rendergate. */
+export const TWO_CLASSES = 'docs/tasks/internal-class.md';
+
 /** The pages that need a cluster with rendergate. All build on the first. */
 export const TASKS = [
   ...new Set(['docs/tasks/expose.md', ...PAGES.filter((page) => page.startsWith('docs/tasks/'))]),
-].filter((page) => !LOGINS.includes(page));
+].filter((page) => ![...LOGINS, TWO_CLASSES].includes(page));
 
 export function read(path: string): string {
   return readFileSync(join(PROJECT_ROOT, path), 'utf8');

@@ -23,6 +23,15 @@ const UNCHECKED_CERTIFICATES: Edit = {
 /** Each mutant reverts one fix that keeps a fault with its owner. */
 export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   {
+    what: 'isolation: the public address has the certificates of the internal class',
+    file: `${SHIPPED}/ingress/tls/crt-list.txt.eta`,
+    find: "<%~ group('crt-list', args.key) -%>",
+    replace:
+      "<%~ group('crt-list', args.key) -%>\n<% if (!args.key) { %>\n<%~ group('crt-list', 'internal') -%>\n<% } %>",
+    step: 'roll',
+    properties: ['classes'],
+  },
+  {
     what: 'isolation: a restart with a refused setting has no configuration',
     file: 'app/iterations/followed-config.js',
     find: 'options.accepted?.save(source)',

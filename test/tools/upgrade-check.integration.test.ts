@@ -138,6 +138,15 @@ describe('the hook, for a new configuration', () => {
     }
   });
 
+  it('names an Ingress that a new class takes from the main address, and one that its removal exposes', async () => {
+    const internal = { bind: { http: ['*:12000'], https: ['*:12001'] } };
+    const spec = { extraContext: { extraIngressClasses: { haproxy: internal } } };
+    expect((await withSpec(spec)).stdout).toMatch(/shop\.test\/ via IngressClass haproxy/);
+
+    install.accept(mounted(spec));
+    expect((await withSpec({})).stdout).toContain('was only on IngressClass haproxy');
+  });
+
   it('fails if it may not list what the servers watch now', async () => {
     install.forbids = (path) => path.endsWith('/ingresses');
 

@@ -26,7 +26,7 @@ const MAIN_CLASS = 'rendergate';
 const JOINED =
   /^extraContext\.(default(Annotations|Certificate)|publishedAddresses|hostOwnership|sharedClientCas|deferClientCertificateErrors)$/;
 const DECIDES_ACCESS =
-  /^(config\.|ingressClass\.default$|tcp\.|extraContext\.(externalAuth|proxyProtocol|trustedProxies|realIpProxies)$)/;
+  /^(config\.|ingressClass\.default$|tcp\.|extraContext\.(bind|externalAuth|proxyProtocol|trustedProxies|realIpProxies)$)/;
 /** The old load balancer keeps its name and its addresses while both run, and its tools keep their records. */
 const NOT_COPIED =
   /^(kubectl\.kubernetes\.io|meta\.helm\.sh|argocd\.|external-dns\.|cloud\.google\.com\/neg)|(-name|-id|-allocations|-addresses|-ipv[46]|\/ips|IPs|-from-pool)$/;
