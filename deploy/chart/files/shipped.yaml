@@ -704,6 +704,19 @@ spec:
         - routing
       optionalConsumes:
         - shared-hosts
+    prefixes:
+      sources:
+        - ingresses
+      group: prefixes
+      kind: text
+      whenPublished:
+        - uses-regex
+      consumes:
+        - routing
+      optionalConsumes:
+        - backend-claims
+      effects:
+        - publishValue
     paths:
       sources:
         - ingresses
@@ -715,6 +728,7 @@ spec:
         - passthrough
         - shared-hosts
         - backend-claims
+        - prefixes
       effects:
         - recordEvent
         - declareTraffic
@@ -734,6 +748,7 @@ spec:
         - routing
       optionalConsumes:
         - backend-claims
+        - prefixes
     zones:
       sources:
         - services

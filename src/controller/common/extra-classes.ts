@@ -11,9 +11,20 @@ type Reader = Pick<Instance, 'shared' | 'extraContext'>;
 const CLASS_CELLS = [
   ...['host', 'route', 'alias', 'regex-host', 'marker', 'server-snippet-host', 'passthrough-host'],
   ...['certificate', 'certificate-offer', 'default-certificate', 'default', 'served', 'line-writer', 'client-auth'],
-  ...['affinity', 'hash-key', 'kept-from-routes', 'routed', 'on-https', 'offer', 'https-listener'],
+  ...[
+    'affinity',
+    'hash-key',
+    'kept-from-routes',
+    'routed',
+    'on-https',
+    'offer',
+    'https-listener',
+    'prefix',
+    'needs-table',
+  ],
 ];
-const CLASS_CELL_FAMILY = /^(?:ingresses of|canaries of|client-auth-hosts|hosts of|rsa-hosts|names of) /;
+const CLASS_CELL_FAMILY =
+  /^(?:(?:regex )?ingresses of|size of|canaries of|client-auth-hosts|hosts of|rsa-hosts|names of) /;
 
 export function extraClassNames({ extraIngressClasses = {} }: ExtraContext): string[] {
   return Object.keys(extraIngressClasses).sort();

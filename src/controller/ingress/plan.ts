@@ -133,9 +133,11 @@ export function publishIngress(instance: IngressInstance & Metered): void {
     if (!routes.some(({ regex }) => useRegex || (rewriteTarget && rewriteTarget !== regex))) continue;
     shared.publish('regex-host', host, rank, { rank, title: null });
     shared.publish('regex-host', `${instance.renderSubject.namespace} ${host}`, rank, { rank, title: null });
+    shared.publish(`regex ingresses of ${host}`, rank, rank);
     plan.regex = true;
     marked.add(host);
   }
+  if (plan.regex) shared.publish('uses-regex', rank, true);
   for (const host of marked) claimMarker(instance, host, rank);
   if (marked.size > 0) plan.marks = true;
   shared.publish('plan', objectKey(instance), plan);

@@ -23,9 +23,10 @@ export function requestPattern(
   return `${host}${literal(location)}\\S*\\s\\d+\\s${method ? literal(method) : '\\S+'}\\s${conditions}`;
 }
 
-/** If a header is repeated, any of its lines can match. */
+/** Skips whole lines until the next one matches. So if a header is repeated, any of its lines can match. */
 function headerPattern({ name, value, regex }: NameValue): string {
-  return `(?=(?s).*?\\n${literal(`${name}: `)}${regex?.pattern ?? `${literal(value)}\\r`})`;
+  const line = literal(`${name}: `) + (regex?.pattern ?? `${literal(value)}\\r`);
+  return `(?=(?s)(?:\\N*+\\n(?!${line}))*+\\N*+\\n)`;
 }
 
 /** If a parameter is repeated, its first value counts: the atomic group does not go on to the next. */

@@ -1,8 +1,8 @@
-// The routing table of a host that uses regular expressions. It has the paths of all the host's Ingresses, and the
-// oldest one that turns expressions on writes it.
+// The routing table of a host whose regular expressions test more than a prefix, or near its size limit. It has the paths
+// of all the host's Ingresses, and the oldest one that turns expressions on writes it.
 //
-// Most expressions, such as /api(/|$)(.*), only test a prefix. A host that has no others gets keys in the prefix tree
-// of paths.map. Any other host gets lines in regex.map, which HAProxy tries in order.
+// Its lines are in regex.map, which HAProxy tries in order. If all rows that fit only test a prefix, they are keys in the
+// prefix tree of paths.map instead.
 import { fail, unique } from 'rendergate';
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { namespaceOf, ownerOf } from '../../common/claims.js';
@@ -10,17 +10,11 @@ import type { PlanReader } from '../../common/instance.js';
 import { blocking, denialOptions } from '../../common/prerequisites.js';
 import { literalPrefix, MATCH_LIMIT } from '../../common/regex.js';
 import { type RouteReader, routeValue } from '../canary/backends.js';
-import { hostCell, routeKey } from '../claims.js';
-import { activeRoutes, inRegexOrder, prefixesOf, regexOwner, routePattern } from './route-patterns.js';
+import { hostCell } from '../claims.js';
+import { needsTable, type Row, rowsOf } from './prefix-expressions.js';
+import { inRegexOrder, regexOwner, routePattern } from './route-patterns.js';
 import { unroutedBackendOf } from '../snippets/server-snippets.js';
-import type { IngressPlan, PathRule } from '../types.js';
-
-interface Row {
-  route: PathRule;
-  rank: Rank;
-  backend: string;
-  prefixes: string[] | undefined;
-}
+import type { IngressPlan } from '../types.js';
 
 interface Table {
   host: string;
@@ -144,7 +138,7 @@ function keptRows(rows: Row[], kept: Map<string, 'served' | 'closed'>): Row[] {
     if (state !== 'closed') return state ? [row] : [];
     if (!mayBacktrack(row)) return [{ ...row, backend: 'no-route' }];
     const prefix = literalPrefix(row.route.regex ?? '') || '/';
-    return [{ route: { ...row.route, regex: prefix }, rank: row.rank, backend: 'no-route', prefixes: [prefix] }];
+    return [{ ...row, route: { ...row.route, regex: prefix }, backend: 'no-route', prefixes: [prefix] }];
   });
 }
 
@@ -164,27 +158,16 @@ function overlap(...rows: Row[]): boolean {
 
 function tablesOf(instance: TableReader, plan: IngressPlan | undefined): Table[] {
   if (!plan?.regex) return [];
-  const owned = plan.hosts.filter(({ host }) => regexOwner(instance, host) === plan.rank);
-  const tables = owned.map(({ host }) => ({ host, rows: rowsOf(instance, host) }));
+  const owned = plan.hosts.filter(({ host }) => regexOwner(instance, host) === plan.rank && needsTable(instance, host));
+  const tables = owned.map(({ host }) => ({ host, rows: tableRows(instance, host) }));
   return fitTables(instance, tables, plan.rank);
 }
 
 /** In the order in which they are tried. */
-function rowsOf(instance: TableReader, host: string): Row[] {
-  const { shared } = instance;
-  const rows = shared.selectValues('routing', hostCell(host)).flatMap((rank) => {
-    const plan = winnerOf(shared, 'routing', 'plan', ownerOf(rank));
-    return activeRoutes({ shared }, plan, host, plan.hosts.find((one) => one.host === host)?.routes ?? [])
-      .filter(({ route }) => !route.exact || route.regex !== undefined)
-      .map(({ route, tieBreaker }) => ({
-        route,
-        rank,
-        tieBreaker,
-        backend: routeValue(instance, plan, routeKey(host, route), route.backend),
-        prefixes: prefixesOf(route),
-      }));
-  });
-  return inRegexOrder(rows);
+function tableRows(instance: TableReader, host: string): Row[] {
+  return inRegexOrder(
+    instance.shared.selectValues('routing', hostCell(host)).flatMap((rank) => rowsOf(instance, host, rank)),
+  );
 }
 
 function defaultRows(instance: TableReader, host: string): Row[] {
@@ -199,5 +182,5 @@ function defaultRows(instance: TableReader, host: string): Row[] {
       : routeValue(instance, plan, `=${host}`, plan.fallback);
   return backend === undefined
     ? []
-    : [{ route: { backend: 0, exact: false, path: '/' }, rank, backend, prefixes: ['/'] }];
+    : [{ route: { backend: 0, exact: false, path: '/' }, rank, tieBreaker: rank, backend, prefixes: ['/'] }];
 }

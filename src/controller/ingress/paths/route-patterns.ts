@@ -27,7 +27,7 @@ export interface ActiveRoute {
 type Reader = Pick<Instance, 'shared'>;
 
 /** Sorts after every other tie breaker. */
-const LAST = '\u0100';
+const LAST = '\u0200';
 const PREFIX_TEST = /^(\/[\w/~-]*?)(\((?:\?:)?(?:\/\|\$|\$\|\/)\))?(?:(?:\/\?)?(?:\(\.\*\)|\.\*)\$?|\(\/\.\*\)\?)?$/;
 
 /** The rank of the oldest Ingress of any namespace with regular expressions for a host. It writes the host's table. */
@@ -99,7 +99,7 @@ export function routeLength(route: PathRule): number {
  */
 function tieBreaker({ nginx, rank }: Pick<IngressPlan, 'nginx' | 'rank'>, { regex }: PathRule): string {
   if (!nginx || regex === undefined) return rank;
-  const inverted = regex.replace(/[^]/g, (one) => String.fromCharCode(0xff - Math.min(one.charCodeAt(0), 0x7f)));
+  const inverted = regex.replace(/[^]/g, (one) => String.fromCharCode(0x1ff - Math.min(one.charCodeAt(0), 0x7f)));
   return `${inverted} ${rank}`;
 }
 

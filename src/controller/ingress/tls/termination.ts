@@ -7,11 +7,12 @@ export function tlsAt(
   shared: Shared,
   { extraClass, defaultCertificate }: ExtraContext,
 ): Record<'hasDefault' | 'terminatesTls' | 'passesTls', boolean> {
-  const { count } = cellsOfClass(shared, extraClass);
-  const hasDefault = Boolean(defaultCertificate) && count('certificates', 'default') > 0;
+  const cells = cellsOfClass(shared, extraClass);
+  const hasDefault = Boolean(defaultCertificate) && cells.count('certificates', 'default') > 0;
   return {
     hasDefault,
-    terminatesTls: hasDefault || count('routing', 'certificate') > 0 || count('host-certificates', 'served') > 0,
-    passesTls: count('passthrough', 'passthrough-host') > 0,
+    terminatesTls:
+      hasDefault || cells.count('routing', 'certificate') > 0 || cells.count('host-certificates', 'served') > 0,
+    passesTls: cells.count('passthrough', 'passthrough-host') > 0,
   };
 }

@@ -33,13 +33,22 @@ hosts:
   templateFile: ingress/hosts/hosts-map.eta
   consumes: [routing]
   optionalConsumes: [shared-hosts]
+prefixes:
+  sources: [ingresses]
+  group: prefixes
+  kind: text
+  whenPublished: [uses-regex]
+  templateFile: ingress/paths/prefixes.eta
+  consumes: [routing]
+  optionalConsumes: [backend-claims]
+  effects: [publishValue]
 paths:
   sources: [ingresses]
   group: paths
   kind: map
   templateFile: ingress/paths/paths-map.eta
   consumes: [routing]
-  optionalConsumes: [passthrough, shared-hosts, backend-claims]
+  optionalConsumes: [passthrough, shared-hosts, backend-claims, prefixes]
   effects: [recordEvent, declareTraffic]
 regex:
   sources: [ingresses]
@@ -54,7 +63,7 @@ regex:
     - $.metadata.annotations['nginx.ingress.kubernetes.io/server-snippet']
   templateFile: ingress/paths/regex-map.eta
   consumes: [routing]
-  optionalConsumes: [backend-claims]
+  optionalConsumes: [backend-claims, prefixes]
 zones:
   sources: [services]
   whenAnySetting: [zoneAwareRouting]
