@@ -23,6 +23,7 @@ export interface Requests {
   readonly port: number;
   readonly host: string;
   readonly count: number;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** The mean over requests on one open HTTP/1.1 connection. Each has a new path, so that no cache has its route. */
@@ -82,10 +83,10 @@ class Client {
   constructor(private readonly target: Requests) {}
 
   async send(count: number): Promise<void> {
-    const { port, host } = this.target;
+    const { port, host, headers } = this.target;
     for (let sent = 0; sent < count; sent++) {
       const path = `/v0/items/${this.serial++}`;
-      const request = get({ host: '127.0.0.1', port, path, agent: this.agent, headers: { host } });
+      const request = get({ host: '127.0.0.1', port, path, agent: this.agent, headers: { host, ...headers } });
       const [response] = (await once(request, 'response')) as [IncomingMessage];
       await once(response.resume(), 'end');
       if (response.statusCode !== 200) throw new Error(`${host}${path} got the status ${response.statusCode}`);

@@ -19,6 +19,8 @@ const SMALL = 200;
 const LARGE = 2_000;
 /** A cost that is the product of the objects and their shared input would grow a hundredfold. */
 const MAX_GROWTH = LARGE / SMALL;
+/** No Ingress rebuilds the expressions of the others on its host. */
+const MAX_REWRITES_GROWTH = 2;
 const ROUNDS = 3;
 
 type Sample = Partial<Record<Figure, number>>;
@@ -29,9 +31,10 @@ export async function shapeRows(name: ShapeName): Promise<readonly Row[]> {
   return figuresOf(name).map((figure) => {
     const few = small[figure] ?? Number.NaN;
     const many = large[figure] ?? Number.NaN;
+    const isReview = name === 'rewrites' && (figure === 'create' || figure === 'delete');
     const unit = figure === 'haproxy-memory' ? 'MiB' : 'ms of CPU';
     const note = `${many.toFixed(0)} ${unit} with ${LARGE} objects, and ${few.toFixed(0)} with ${SMALL}`;
-    return atMost(rowName(name, figure), many / few, MAX_GROWTH, 'x', note);
+    return atMost(rowName(name, figure), many / few, isReview ? MAX_REWRITES_GROWTH : MAX_GROWTH, 'x', note);
   });
 }
 

@@ -1,6 +1,8 @@
 import { buildLastRelease, controllerSuite, type Suites } from './suite.js';
 
-const INSTRUCTION_ROWS = ['ingress', 'compatible', 'route', 'tracing'].map((name) => `instructions-${name}`);
+const INSTRUCTION_ROWS = ['ingress', 'compatible', 'internal', 'route', 'header-routes', 'tracing'].map(
+  (name) => `instructions-${name}`,
+);
 
 /** What `npm run bench` runs. Together they take about 40 minutes on two cores. */
 export const DEFAULT_SUITES: Suites = {
