@@ -1,4 +1,5 @@
 import { type ComponentSpec, MAIN_FILE, type OutputSpec, type RenderConfig } from '../src/config/render-config.js';
+import { outputCall } from '../src/render/output/output-io.js';
 import type { RenderPlan } from '../src/render/session/plan.js';
 import { indexVectors } from '../src/store/key-index.js';
 import { parsePath, pathExists } from '../src/store/json-path.js';
@@ -127,7 +128,7 @@ function renderOutput(
     mounted.push(group);
     return safeText(`${MARK}${mounted.length - 1}${MARK}`);
   });
-  return [{ name, text: assembled(host.run(content.template, kind, {}, io), mounted, groups) }];
+  return [{ name, text: assembled(host.run(content.template, kind, outputCall(output), io), mounted, groups) }];
 }
 
 /** A mounted group ends with a newline of its own: the one behind its tag goes, and blanks before it. */

@@ -1,6 +1,7 @@
 // The fields of the JSON access log.
 import { MAIN_LAST_RESORT_PREFIX } from '../backend/servers.js';
 import { OWN_BACKEND } from '../backend/sharing.js';
+import { extraClassNames } from '../common/extra-classes.js';
 import { REASON } from '../common/reasons.js';
 import type { ExtraContext } from '../common/settings.js';
 import { escaped, literal, orNothing, type Part } from './line.js';
@@ -43,7 +44,8 @@ const requestFields = (): Fields => ({
 });
 const connectionFields = (): Fields => ({ host: hostName('var(txn.sni)'), total_ms: number('%Tt') });
 
-function shippedFields(logged: Logged): Fields {
+function shippedFields(logged: Logged, extraContext: ExtraContext): Fields {
+  const classSuffix = Math.max(0, ...extraClassNames(extraContext).map((name) => `.${name}`.length));
   // A passthrough backend has the name of the Ingress's HTTP backend, after "tls:".
   const backend = logged === 'passthrough' ? 'be_name,bytes(4)' : logged === 'requests' ? OWN_BACKEND : 'be_name';
   const reason =
@@ -62,7 +64,7 @@ function shippedFields(logged: Logged): Fields {
     bytes_received: number('%U', MAX_NUMBER),
     bytes_sent: number('%B', MAX_NUMBER),
     endpoint: variable(endpoint()),
-    frontend: quoted('%f', 60),
+    frontend: quoted('%f', 16 + classSuffix),
     backend: quoted('%b', MAX_BACKEND_NAME),
     reason: sample(reason, 32),
     termination_state: quoted('%ts', 2),
@@ -71,7 +73,7 @@ function shippedFields(logged: Logged): Fields {
 }
 
 export function jsonParts(logged: Logged, extraContext: ExtraContext): Part[] {
-  const fields = Object.entries(shippedFields(logged));
+  const fields = Object.entries(shippedFields(logged, extraContext));
   const added = logged === 'requests' ? (extraContext.accessLog?.fields ?? {}) : {};
   for (const [key, content] of Object.entries(added)) {
     if (content === null) continue;

@@ -1,7 +1,7 @@
 import { type OutputSpec, type TemplateSource } from '../../config/render-config.js';
 import { TemplateFault } from '../../template/faults.js';
 import type { TracePiece } from '../../template/template-io.js';
-import { OutputIo } from './output-io.js';
+import { outputCall, OutputIo } from './output-io.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import type { InstanceResult } from '../stages/instance-result.js';
 import type { PlannedInstance } from '../stages/planned-instance.js';
@@ -35,15 +35,16 @@ export function checkInstanceResources(
 export function checkOutputResources(
   context: RenderContext,
   render: ReadableRender,
-  { name, kind }: OutputSpec,
+  output: OutputSpec,
   template: TemplateSource,
   text: string,
   line: number,
 ): void {
   const fault = faultIn(text, context);
   if (fault === undefined) return;
+  const { name, kind } = output;
   const io = new OutputIo(render, NO_READER, context.plan, kind);
-  const pieces = ownPiecesOfLine(context.host.trace(template, kind, {}, io).pieces, line + fault.line);
+  const pieces = ownPiecesOfLine(context.host.trace(template, kind, outputCall(output), io).pieces, line + fault.line);
   throw placed(fault, template, pieces, `output ${name}, line ${line + fault.line + 1} of its own text`);
 }
 
