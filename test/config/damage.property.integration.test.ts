@@ -68,7 +68,7 @@ function damaged(damages: readonly (readonly [at: number, damage: Damage])[]): s
 
 describe('the shipped document', () => {
   it('loads', () => {
-    expect(parseConfig(SHIPPED, 'rendergate.yaml', readTemplate).components).toHaveLength(52);
+    expect(parseConfig(SHIPPED, 'rendergate.yaml', readTemplate).components).toHaveLength(53);
   });
 
   it('with one to three fields damaged loads, or each mistake has a place in it', async () => {

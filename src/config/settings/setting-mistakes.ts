@@ -38,7 +38,6 @@ export function describeMistake({ path, message }: SettingMistake): string {
 
 class Validator {
   readonly mistakes: SettingMistake[] = [];
-  #declared: readonly FieldPath[] | undefined;
 
   constructor(private readonly root: SettingSchema) {}
 
@@ -93,8 +92,8 @@ class Validator {
     const { propertyNames = {} } = schema;
     const entry = entryOf(schema) ?? {};
     const hasValidName = isValid(name, propertyNames);
-    const isUnlikeEntry =
-      !hasValidName || !isValid(value, entry) || CAMEL_CASE.test(name) || typeof value === 'boolean';
+    const isBare = typeof value === 'boolean' || (isRecord(value) && Object.keys(value).length === 0);
+    const isUnlikeEntry = !hasValidName || !isValid(value, entry) || CAMEL_CASE.test(name) || isBare;
     if (isUnlikeEntry && entryOf(schema) && this.#isOuterSetting(path, value)) {
       const message = `has the name of another setting; ${this.#suggestion(path, []) ?? 'check its indentation'}`;
       const isError = !place.isWarnOnly && !(hasValidName && isValid(value, entry));
@@ -108,20 +107,30 @@ class Validator {
 
   /** Whether the entry would be a valid setting if it were indented less. */
   #isOuterSetting(path: FieldPath, value: unknown): boolean {
-    let outer: SettingSchema | undefined = this.root;
-    for (const step of path) {
-      if (outer === undefined) return false;
+    return this.#mappingsAround(path).some((outer) => {
       const setting = fieldOf(outer, String(path.at(-1)));
-      if (setting && isValid(value, setting)) return true;
-      outer = fieldOf(outer, String(step));
+      return setting !== undefined && isValid(value, setting);
+    });
+  }
+
+  /** From the root to the mapping that has the field. */
+  #mappingsAround(path: FieldPath): SettingSchema[] {
+    const mappings = [this.root];
+    for (const step of path.slice(0, -1)) {
+      const outer = mappings.at(-1) ?? {};
+      mappings.push(fieldOf(outer, String(step)) ?? entryOf(outer) ?? {});
     }
-    return false;
+    return mappings;
   }
 
   #suggestion(path: FieldPath, siblings: readonly string[]): string | undefined {
     if (this.mistakes.length >= MAX_MISTAKES) return undefined;
-    this.#declared ??= declaredPaths(this.root, ['extraContext']);
-    return suggestionFor(['extraContext', ...path], siblings, this.#declared);
+    const given = ['extraContext', ...path];
+    // The user names the entries of a mapping, so only the entry of this path has known fields.
+    const declared = this.#mappingsAround(path).flatMap((mapping, depth, all) =>
+      depth === 0 || mapping === entryOf(all[depth - 1] ?? {}) ? declaredPaths(mapping, given.slice(0, depth + 1)) : [],
+    );
+    return suggestionFor(given, siblings, declared);
   }
 }
 

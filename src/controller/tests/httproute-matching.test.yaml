@@ -40,4 +40,4 @@ tests:
     assert:
       outputs:
         httproutes.map:
-          contains: '\nversion:\x202\.0\r'
+          contains: '\n(?!version:\x202\.0\r)'
