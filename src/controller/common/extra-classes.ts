@@ -23,8 +23,7 @@ const CLASS_CELLS = [
     'needs-table',
   ],
 ];
-const CLASS_CELL_FAMILY =
-  /^(?:(?:regex )?ingresses of|size of|canaries of|client-auth-hosts|hosts of|rsa-hosts|names of) /;
+const CLASS_CELL_FAMILY = /^(?:ingresses of|size of|canaries of|client-auth-hosts|hosts of|rsa-hosts|names of) /;
 
 export function extraClassNames({ extraIngressClasses = {} }: ExtraContext): string[] {
   return Object.keys(extraIngressClasses).sort();

@@ -133,7 +133,6 @@ export function publishIngress(instance: IngressInstance & Metered): void {
     if (!routes.some(({ regex }) => useRegex || (rewriteTarget && rewriteTarget !== regex))) continue;
     shared.publish('regex-host', host, rank, { rank, title: null });
     shared.publish('regex-host', `${instance.renderSubject.namespace} ${host}`, rank, { rank, title: null });
-    shared.publish(`regex ingresses of ${host}`, rank, rank);
     plan.regex = true;
     marked.add(host);
   }

@@ -1,5 +1,5 @@
 // Most expressions, such as /api(/|$)(.*), only test a prefix. On a host that has no others, each Ingress claims its
-// prefixes and writes their keys in paths.map, so a change costs the same however many Ingresses the host has.
+// prefixes and writes their keys in paths.map, so a change leaves the keys of the others alone.
 // Any other host gets one table (regex-routes.ts).
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { ownerOf } from '../../common/claims.js';
@@ -28,8 +28,6 @@ declare module '../../common/cells.js' {
   interface RoutingCells {
     /** By rank. */
     'uses-regex': true;
-    /** The ranks of the Ingresses that turn on expressions for a host. */
-    [cell: `regex ingresses of ${string}`]: Rank;
   }
   interface Cells {
     prefixes: {
@@ -99,10 +97,10 @@ export function claimPrefixes(instance: RouteReader, plan: IngressPlan): void {
 /** The oldest Ingress with expressions also claims for the host's Ingresses without any. */
 function claimedRanks(instance: RouteReader, host: string, rank: Rank): Rank[] {
   const { shared } = instance;
-  if (!shared.select('routing', `regex ingresses of ${host}`, rank)) return [];
-  if (regexOwner(instance, host) !== rank) return [rank];
-  const claiming = new Set(shared.selectValues('routing', `regex ingresses of ${host}`));
-  return [rank, ...shared.selectValues('routing', hostCell(host)).filter((other) => !claiming.has(other))];
+  const owner = regexOwner(instance, host);
+  if (owner !== rank) return owner === undefined ? [] : [rank];
+  const all = shared.selectValues('routing', hostCell(host));
+  return all.filter((other) => other === rank || !shared.select('routing', 'uses-regex', other));
 }
 
 /** Entries of paths.map. The tree finds the longest prefix, but the longest expression has to win. */
