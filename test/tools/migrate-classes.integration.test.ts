@@ -68,6 +68,18 @@ it('gives no load balancer to an internal class whose Service does not show how 
   expect(notes).toEqual([expect.stringContaining('does not show how to keep it internal')]);
 });
 
+it.each(['10.1.2.3', 'fd00::7'])(
+  'gives no public address to an install that has the private address %s',
+  async (ip) => {
+    const office = { name: 'office', className: 'nginx-office', controller: 'example.org/office', ip };
+    const { values } = await migrate(office, { ...PUBLIC_NGINX, ip: '203.0.113.7' });
+    expect(values.service).toEqual({ type: 'LoadBalancer' });
+    expect(values.extraIngressClasses).toEqual({
+      office: { compatibility: 'ingress-nginx', service: { type: 'ClusterIP' } },
+    });
+  },
+);
+
 it('keeps a second public install public', async () => {
   const { values } = await migrate(PUBLIC_NGINX, { name: 'api', className: 'api', controller: 'example.org/api' });
   expect(values.extraIngressClasses).toMatchObject({ 'api-2': { internal: false, service: { type: 'LoadBalancer' } } });

@@ -7,6 +7,8 @@ export interface NginxInstall {
   readonly settings?: Record<string, string>;
   readonly flags?: readonly string[];
   readonly annotations?: Record<string, string>;
+  /** The address in the status of its Service. */
+  readonly ip?: string;
 }
 
 export const PUBLIC_NGINX = { name: 'public', className: 'nginx', controller: 'k8s.io/ingress-nginx' };
@@ -18,7 +20,15 @@ export const INTERNAL_NGINX = {
 };
 
 /** What the chart of ingress-nginx creates, without Pods. The IngressClass comes first. */
-export function nginxObjects({ name, className, controller, settings = {}, flags = [], annotations }: NginxInstall) {
+export function nginxObjects({
+  name,
+  className,
+  controller,
+  settings = {},
+  flags = [],
+  annotations,
+  ip,
+}: NginxInstall) {
   const metadata = { namespace: 'ingress-nginx', name };
   const args = [
     '/nginx-ingress-controller',
@@ -45,6 +55,7 @@ export function nginxObjects({ name, className, controller, settings = {}, flags
       kind: 'Service',
       metadata: { ...metadata, annotations },
       spec: { type: 'LoadBalancer', selector: labels, ports: [{ name: 'http', port: 80 }] },
+      ...(ip && { status: { loadBalancer: { ingress: [{ ip }] } } }),
     },
   ];
 }

@@ -1,5 +1,6 @@
 // Joins the chart values of several installations of ingress-nginx. The public one gets the main address, and each other
 // one becomes an extra Ingress class.
+import { BlockList, isIPv6 } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { entriesOf, valueAt } from '../../config/schema/schema-issues.js';
 import { withoutEmpty } from '../../install/manifest.js';
@@ -31,6 +32,13 @@ const DECIDES_ACCESS =
 const NOT_COPIED =
   /^(kubectl\.kubernetes\.io|meta\.helm\.sh|argocd\.|external-dns\.|cloud\.google\.com\/neg)|(-name|-id|-allocations|-addresses|-ipv[46]|\/ips|IPs|-from-pool)$/;
 
+const PRIVATE_NETWORKS = new BlockList();
+PRIVATE_NETWORKS.addSubnet('10.0.0.0', 8);
+PRIVATE_NETWORKS.addSubnet('100.64.0.0', 10);
+PRIVATE_NETWORKS.addSubnet('172.16.0.0', 12);
+PRIVATE_NETWORKS.addSubnet('192.168.0.0', 16);
+PRIVATE_NETWORKS.addSubnet('fc00::', 7, 'ipv6');
+
 /**
  * Undefined for fewer than two installations.
  * @param takenNames Those of the IngressClasses that exist.
@@ -42,7 +50,7 @@ export function oneInstallOf(
 ): OneInstall | undefined {
   // Of several public ones, the one with the usual class or the default keeps the main address.
   const score = (one: Installation): number =>
-    isInternal(one) ? 2 : classesOf(one).some((name) => (name ?? 'nginx') === 'nginx') ? 0 : 1;
+    (isInternal(one) ? 2 : 0) + (classesOf(one).some((name) => (name ?? 'nginx') === 'nginx') ? 0 : 1);
   const [main, ...others] = all.filter(({ controller }) => controller).toSorted((a, b) => score(a) - score(b));
   if (main === undefined || others.length === 0) return undefined;
   const taken = new Set([MAIN_CLASS, ...takenNames, ...all.flatMap(classesOf)]);
@@ -96,12 +104,15 @@ function newName(installation: Installation, taken: Set<string | null>): string 
   return name;
 }
 
-/** By what clouds read in its Service, or else by its name. */
+/** By the address of its Service, by what clouds read in that Service, or by its name. */
 function isInternal(installation: Installation): boolean {
   const { service } = installation.controller ?? {};
   const annotations = Object.entries(copiedAnnotations(service)).filter(([, value]) => value !== 'false');
   const words = [...annotations.flat(), valueAt(service, ['spec', 'loadBalancerClass']), ...classesOf(installation)];
+  const assigned = listAt(service, 'status', 'loadBalancer', 'ingress').map((one) => valueAt(one, ['ip']));
+  const addresses = [valueAt(service, ['spec', 'loadBalancerIP']), ...assigned].map(String);
   return (
+    addresses.some((address) => PRIVATE_NETWORKS.check(address, isIPv6(address) ? 'ipv6' : 'ipv4')) ||
     valueAt(service, ['spec', 'type']) === 'ClusterIP' ||
     words.some((word) => /internal|private|intranet/i.test(String(word)))
   );
