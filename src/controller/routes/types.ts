@@ -121,8 +121,7 @@ export type Attachment = {
     hostnames: string[];
     identity?: ClientIdentity;
     access?: ParentAccess[];
-    /** It belongs to the shared Gateway, or to a ListenerSet of that. */
-    /** The Ingresses whose address it has. */
+    /** Set if it belongs to a shared Gateway, or to a ListenerSet of one: the class whose address it has. */
     sharedWith?: { extraClass: string | undefined };
   }[];
   refusal?: RouteProblem;

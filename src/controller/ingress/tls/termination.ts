@@ -2,7 +2,7 @@ import type { Shared } from '../../common/cells.js';
 import { cellsOfClass } from '../../common/extra-classes.js';
 import type { ExtraContext } from '../../common/settings.js';
 
-/** What the HTTPS port of one address does. With neither, nothing listens on it. */
+/** What the HTTPS port of one address does. Nothing listens on it unless it terminates or passes TLS. */
 export function tlsAt(
   shared: Shared,
   { extraClass, defaultCertificate }: ExtraContext,
