@@ -10,6 +10,14 @@ import { allEqual, atMost, reported, type Row } from './table.js';
 
 const SIZES = [300, 1_000, 3_000] as const;
 const GROWTH = [300, 3_000, 30_000] as const;
+const SIZE_STEPS = [
+  'first-result',
+  'cache-ready',
+  'immediate-successor',
+  'unchanged',
+  'one-change',
+  'overlay-review',
+] as const;
 /** Runs of everything that is timed before anything counts. */
 const WARM_UP = 8;
 const ROUNDS = 25;
@@ -18,28 +26,25 @@ const CHANGED = 137;
 /** Longer than any review here takes. */
 const PATIENCE_MS = 10_000;
 
+type SizeStep = (typeof SIZE_STEPS)[number];
+
 interface Timed {
   readonly ms: number;
   readonly executed: number;
 }
 
-const STEPS = {
-  'first-result': (renderer: Renderer): number => reconcile(renderer).executed,
-  unchanged: (renderer: Renderer): number => released(renderer),
-  'one-change': (renderer: Renderer, version: number): number => {
-    renderer.stores.apply(changesOf([ingress(placeOf(CHANGED), version)]));
-    return released(renderer);
-  },
-  'overlay-review': (renderer: Renderer, version: number): number => review(new Reviewer(renderer), version),
-} as const;
+function oneChange(renderer: Renderer, version: number): number {
+  renderer.stores.apply(changesOf([ingress(placeOf(CHANGED), version)]));
+  return released(renderer);
+}
 
-/** The four cases that decision 0023 asks to be told apart, at three sizes, component executions beside each. */
+/** The latencies that decision 0023 tells apart, at three sizes, with the component executions of each. */
 export function sizeRows(): Promise<readonly Row[]> {
   const world = templateWorld();
   const rows = SIZES.flatMap((size) => {
     const rounds = Array.from({ length: WARM_UP + 5 }, (_, round) => roundOf(world, size, round)).slice(WARM_UP);
-    return Object.keys(STEPS).map((step) => {
-      const times = rounds.flatMap((round) => round.get(step) ?? []);
+    return SIZE_STEPS.map((step) => {
+      const times = rounds.flatMap((round) => round[step]);
       const executed = times[0]?.executed ?? 0;
       const note = `JIT warm; ${size} Ingresses, ${executed} component executions`;
       return reported(`${step}-${size}-ms`, median(times.map(({ ms }) => ms)), 'ms', note);
@@ -48,22 +53,35 @@ export function sizeRows(): Promise<readonly Row[]> {
   return Promise.resolve(rows);
 }
 
-function roundOf(world: TemplateWorld, size: number, round: number): ReadonlyMap<string, readonly Timed[]> {
+function roundOf(world: TemplateWorld, size: number, round: number): Record<SizeStep, readonly Timed[]> {
   const renderer = fedRenderer(world, size);
   collectGarbage();
-  return new Map(
-    Object.entries(STEPS).map(([step, run]) => {
-      const repeats = step === 'first-result' ? 1 : 5;
-      const times = Array.from({ length: repeats }, (_, at): Timed => {
-        let executed = 0;
-        const ms = timed(() => (executed = run(renderer, round * 10 + at + 1)));
-        return { ms, executed };
-      });
-      // Else the first warm render would build what the cold one has left for later.
-      if (step === 'first-result') renderer.finish();
-      return [step, times];
-    }),
-  );
+  const first = measured(() => reconcile(renderer).executed);
+  // A cold render leaves this work for the thread's idle time.
+  const deferredMs = timed(() => renderer.finish());
+  const repeated = (run: (version: number) => number): Timed[] =>
+    Array.from({ length: 5 }, (_, at) => measured(() => run(round * 10 + at + 1)));
+  const warm = {
+    unchanged: repeated(() => released(renderer)),
+    'one-change': repeated((version) => oneChange(renderer, version)),
+    'overlay-review': repeated((version) => review(new Reviewer(renderer), version)),
+  };
+
+  const unfinished = fedRenderer(world, size);
+  collectGarbage();
+  reconcile(unfinished);
+  return {
+    'first-result': [first],
+    'cache-ready': [{ ...first, ms: first.ms + deferredMs }],
+    'immediate-successor': [measured(() => oneChange(unfinished, 1))],
+    ...warm,
+  };
+}
+
+function measured(run: () => number): Timed {
+  let executed = 0;
+  const ms = timed(() => (executed = run()));
+  return { ms, executed };
 }
 
 function released(renderer: Renderer): number {
@@ -109,7 +127,7 @@ type Work = StateDifference & { readonly executed: number; readonly verified: nu
 
 /** The second of two changes: the first may fill what no render before it needed. */
 function workOfChange(renderer: Renderer): Work {
-  STEPS['one-change'](renderer, 1);
+  oneChange(renderer, 1);
   const base = renderer.accepted;
   if (base === undefined) throw new Error('there is no accepted root');
   const session = new RenderSession(renderer.context, base);

@@ -81,7 +81,9 @@ export const REPORT_SUITES: Suites = {
   },
   sizes: {
     rows: [300, 1_000, 3_000].flatMap((size) =>
-      ['first-result', 'unchanged', 'one-change', 'overlay-review'].map((step) => `${step}-${size}-ms`),
+      ['first-result', 'cache-ready', 'immediate-successor', 'unchanged', 'one-change', 'overlay-review'].map(
+        (step) => `${step}-${size}-ms`,
+      ),
     ),
     run: async () => (await import('../size-rows.js')).sizeRows(),
   },
