@@ -1,5 +1,6 @@
 import type { AccessRule, SafeText, TrafficAction, TrafficFailure } from 'rendergate';
 import type { LogFormat, Policy, Rule } from '../backend/model.js';
+import type { Rank } from '../common/cells.js';
 import type { Instance } from '../common/instance.js';
 import type { Annotation, SettingsOf } from '../values/annotation.js';
 import type { Filter, Filters } from './filter.js';
@@ -14,6 +15,26 @@ export interface BackendContext {
   paths: () => string[];
   /** One for each of `Policy.paths`. */
   routes: { regex?: string | undefined }[];
+}
+
+/** What features add to the plan of an Ingress. */
+export type IngressFacts = {
+  /** It asks for a password or a login, and no annotation decides about a redirect to HTTPS. */
+  hasLogin?: true;
+  /** `proxy-next-upstream` has `non_idempotent`. */
+  repeatsAnyMethod?: true;
+  /** The name of its affinity cookie. */
+  sessionCookie?: string;
+  /** The Secret of its basic authentication, if that has usable users. */
+  users?: { secret: string; format: string };
+};
+
+/** An Ingress whose rules are read, while it is planned. */
+export interface PlannedIngress {
+  instance: Instance;
+  rank: Rank;
+  /** No annotation applies to a `solver`, which answers ACME challenges. */
+  backends: { service: string; solver?: true }[];
 }
 
 /** What the rules of a backend need besides its policy. */
@@ -42,6 +63,8 @@ export interface Feature {
 
   /** While an Ingress or a route is planned: publishes the scripts and files that its rules need. */
   publish?(settings: SettingsOf<object>, instance: Instance): Unresolved | undefined;
+  /** While an Ingress that is no canary is planned: publishes its claims, and returns what other components need to know. */
+  planIngress?(settings: SettingsOf<object>, ingress: PlannedIngress): IngressFacts | undefined;
   /** Translates annotations for all backends of an Ingress or a route. */
   objectPolicy?(settings: SettingsOf<object>, instance: Instance): Policy | undefined;
   /** Translates annotations for one backend of an Ingress. */

@@ -35,8 +35,6 @@ declare module '../common/cells.js' {
     [canariesOfRoute: `canaries of ${string}`]: CanaryClaim;
     /** By "NAMESPACE HOST". */
     'canary-host': true;
-    /** Has the key `any` while a plan has `repeatsAnyMethod`. */
-    'repeats-any-method': true;
     /** By "namespace/name". */
     'canary-plan': CanaryPlan;
 

@@ -3,26 +3,19 @@ import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { checkUnknownAnnotations } from '../annotations/misnamed.js';
 import { checkMisplacedAnnotations } from '../annotations/misplaced.js';
 import { readAnnotations } from '../annotations/read.js';
-import { annotationField } from '../annotations/table.js';
+import { annotationField, type Settings } from '../annotations/table.js';
 import { publishUses } from '../backend/sharing.js';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
 import type { Metered } from '../common/metering.js';
-import { cookieIdentity } from '../features/affinity/feature.js';
-import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
 import { hasWholeHost } from '../features/host-ownership/permission.js';
-import { announceLoginRedirect } from '../features/https/login.js';
-import { publishServices } from '../features/zones/services.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
-import { publishFeatures } from '../policy/from-features.js';
-import { hasLogin } from '../policy/login.js';
+import { ingressFactsOf, publishFeatures } from '../policy/from-features.js';
 import { keepsPrivate } from '../policy/privacy.js';
-import { mayRedirectBeforeLogin } from './backends/https-redirects.js';
 import { publishCanary } from './canary/canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
 import { publishClientAuth } from './tls/client-auth.js';
-import { requireErrorPages } from './backends/error-pages.js';
 import { readAliases } from './hosts/aliases.js';
 import { mayServe, permittedRules, reportIngressOwners } from './hosts/ownership.js';
 import { keepFromRoutes } from './hosts/routes.js';
@@ -57,43 +50,23 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   if (settings.canary) return publishCanary(instance, settings, requested, rank);
   checkPathsFit(instance, settings, requested);
   const rules = withImplicitDefault(instance, settings, permittedRules(instance, settings, requested));
-  const { challenges = [], hosts } = rules;
-  const namedHosts = hosts.map(({ host }) => host).filter((host) => host !== '*');
+  const namedHosts = rules.hosts.map(({ host }) => host).filter((host) => host !== '*');
   const aliases = readAliases(instance, settings, namedHosts).filter(({ name, redirect }) => {
     const field = annotationField(instance, redirect ? 'wwwRedirect' : 'serverAlias');
     return mayServe(instance, { host: name, field, uses: 'an alias' });
   });
   publishUpstreamTls(instance, settings);
   denyDamagedUpstreamSecret(instance, settings);
-  requireErrorPages(instance, settings);
   const aliasNames = aliases.map(({ name }) => name);
   const certificates = publishTls(instance, namedHosts, rank, aliasNames, nginx);
   publishFeatures(instance, settings);
   publishClientAuth(instance, settings, { hosts: namedHosts, aliases: aliasNames, rank });
   publishServerSnippet(instance, settings, rules, rank);
   publishMoves(instance, settings, rules);
-
-  const marked = new Set<string>();
-  for (const { host, routes } of [...hosts, ...challenges]) {
-    if (routes.some(hasExactEntry)) marked.add(host);
-    for (const route of routes) {
-      shared.publish('route', routeKey(host, route), rank, { rank, title: `route ${host}${route.path}` });
-    }
-  }
-  if (defaultHosts(rules).includes('*')) shared.publish('route', '=*', rank, { rank, title: 'the default backend' });
-  // An Ingress with only a delegated path never comes before the owner's, which decide for the whole host.
-  for (const host of namedHosts) {
-    shared.publish('host', host, rank, {
-      rank: hasWholeHost(instance, host) ? rank : `~~${rank}`,
-      title: `host ${host}`,
-    });
-  }
   keepFromRoutes(instance, settings, [...namedHosts, ...aliasNames], rank);
-  for (const { name, host, redirect } of aliases) {
-    shared.publish('alias', name, { host, rank, redirect }, { rank, title: `alias ${name}` });
-  }
 
-  const plan: IngressPlan = { ...rules, certificates, rank };
+  const facts = ingressFactsOf(settings, { instance, rank, backends: rules.backends });
+  const plan: IngressPlan = { ...rules, certificates, rank, ...facts };
   if (instance.extraContext.extraClass) plan.extraClass = instance.extraContext.extraClass;
   if (aliases.length > 0) plan.aliases = aliases;
   if (settings.blocked) plan.blocked = true;
@@ -103,33 +76,45 @@ export function publishIngress(instance: IngressInstance & Metered): void {
     shared.publish('private-namespace', instance.renderSubject.namespace, instance.renderSubject.namespace);
   }
   if (settings.nginx) plan.nginx = true;
-  if (settings.proxyNextUpstream?.isAnyMethod) {
-    plan.repeatsAnyMethod = true;
-    shared.publish('repeats-any-method', 'any', true);
-  }
-  if (settings.affinity) plan.sessionCookie = cookieIdentity(instance, settings, '').name;
-  publishPlainHosts(instance, plan);
-  publishBalancing(instance, settings, plan);
-  publishServices(instance, () => plan.backends.map(({ service }) => ({ name: service })));
   const substitute = substituteOf(instance, settings);
   if (substitute) plan.substitute = substitute;
+  claimRoutes(instance, plan, namedHosts);
+  claimMarkers(instance, settings, plan);
+  publishPlainHosts(instance, plan);
+  publishBalancing(instance, settings, plan);
   publishUses(instance, servicesOfIngress(plan));
-  const { users } = checkUsers(instance, settings);
-  if (users) {
-    plan.users = users;
-    claimUserlist(instance, users, rank);
+  shared.publish('plan', objectKey(instance), plan);
+}
+
+function claimRoutes(instance: IngressInstance, plan: IngressPlan, namedHosts: string[]): void {
+  const { shared } = instance;
+  const { hosts, challenges = [], aliases = [], rank } = plan;
+  for (const { host, routes } of [...hosts, ...challenges]) {
+    for (const route of routes) {
+      shared.publish('route', routeKey(host, route), rank, { rank, title: `route ${host}${route.path}` });
+    }
   }
-  if (
-    hasLogin(instance, settings, users) &&
-    mayRedirectBeforeLogin(settings) &&
-    plan.backends.some(({ solver }) => !solver)
-  ) {
-    plan.hasLogin = true;
-    announceLoginRedirect(instance);
+  if (defaultHosts(plan).includes('*')) shared.publish('route', '=*', rank, { rank, title: 'the default backend' });
+  // An Ingress with only a delegated path never comes before the owner's, which decide for the whole host.
+  for (const host of namedHosts) {
+    shared.publish('host', host, rank, {
+      rank: hasWholeHost(instance, host) ? rank : `~~${rank}`,
+      title: `host ${host}`,
+    });
   }
-  const { useRegex, rewriteTarget } = settings;
+  for (const { name, host, redirect } of aliases) {
+    shared.publish('alias', name, { host, rank, redirect }, { rank, title: `alias ${name}` });
+  }
+  for (const { host } of hosts) shared.publish(hostCell(host), rank, rank);
+}
+
+/** Claims the hosts that have exact paths or regular expressions, and notes that in the plan. */
+function claimMarkers(instance: IngressInstance, { useRegex, rewriteTarget }: Settings, plan: IngressPlan): void {
+  const { shared } = instance;
+  const { hosts, challenges = [], rank } = plan;
+  const marked = new Set<string>();
+  for (const { host, routes } of [...hosts, ...challenges]) if (routes.some(hasExactEntry)) marked.add(host);
   for (const { host, routes } of hosts) {
-    shared.publish(hostCell(host), rank, rank);
     if (!routes.some(({ regex }) => useRegex || (rewriteTarget && rewriteTarget !== regex))) continue;
     shared.publish('regex-host', host, rank, { rank, title: null });
     shared.publish('regex-host', `${instance.renderSubject.namespace} ${host}`, rank, { rank, title: null });
@@ -139,5 +124,4 @@ export function publishIngress(instance: IngressInstance & Metered): void {
   if (plan.regex) shared.publish('uses-regex', rank, true);
   for (const host of marked) claimMarker(instance, host, rank);
   if (marked.size > 0) plan.marks = true;
-  shared.publish('plan', objectKey(instance), plan);
 }

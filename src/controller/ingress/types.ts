@@ -2,13 +2,13 @@ import type { UsedService } from '../backend/sharing.js';
 import type { Rank } from '../common/cells.js';
 import type { Instance } from '../common/instance.js';
 import type { Ingress } from '../common/kubernetes.js';
-import type { UsersSource } from '../features/basic-auth/userlists.js';
 import type { ClientCertificateRule } from '../features/client-certificates/feature.js';
+import type { IngressFacts } from '../features/feature.js';
 
 export type IngressInstance = Instance<Ingress>;
 
 /** A validated Ingress. The component `ingress` publishes it, and the other components read it. */
-export type IngressPlan = {
+export type IngressPlan = IngressFacts & {
   aliases?: Alias[];
   backends: BackendRef[];
   /** An access rule cannot be enforced, so all requests are refused. */
@@ -38,15 +38,8 @@ export type IngressPlan = {
   marks?: true;
   /** The Ingress has an access rule. */
   restricted?: true;
-  /** It asks for a password or a login, and no annotation decides about a redirect to HTTPS. */
-  hasLogin?: true;
-  /** `proxy-next-upstream` has `non_idempotent`. */
-  repeatsAnyMethod?: true;
-  /** The name of its affinity cookie. */
-  sessionCookie?: string;
   /** The Service of `default-backend`, or else of its error pages. */
   substitute?: UsedService;
-  users?: UsersSource;
 };
 
 /** `name` is served like `host`, or redirected to it. */

@@ -3,7 +3,14 @@ import type { Settings } from '../annotations/table.js';
 import type { Policy, Rule } from '../backend/model.js';
 import { isList } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
-import type { BackendContext, Feature, RuleContext, Unresolved } from '../features/feature.js';
+import type {
+  BackendContext,
+  Feature,
+  IngressFacts,
+  PlannedIngress,
+  RuleContext,
+  Unresolved,
+} from '../features/feature.js';
 import type { Filters } from '../features/filter.js';
 import { FEATURES } from '../features/table.js';
 
@@ -15,6 +22,12 @@ export function publishFeatures(instance: Instance, settings: Settings): Unresol
     first ??= problem;
   }
   return first;
+}
+
+export function ingressFactsOf(settings: Settings, ingress: PlannedIngress): IngressFacts {
+  const facts: IngressFacts = {};
+  for (const feature of FEATURES) Object.assign(facts, feature.planIngress?.(settings, ingress));
+  return facts;
 }
 
 /** The same for all backends of the object. */

@@ -1,7 +1,7 @@
 # The shipped configuration: Ingress v1 and Gateway API for HAProxy 2.6 and newer.
 # The build joins the files of src/controller/render-config into deploy/haproxy/rendergate.yaml, and overwrites edits of the result.
 # To change the configuration of an install, extend it: see docs/guides/configure.md.
-# docs/internals/shipped-controller.md is a map of its parts. Only the settings and the snippets extra-* are stable.
+# src/controller/README.md is a map of its parts. Only the settings and the snippets extra-* are stable.
 apiVersion: rendergate.dev/v1alpha1
 kind: RenderConfig
 metadata:

@@ -16,7 +16,7 @@ import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import type { AddedBytes } from '../policy/filters.js';
 import { publishFeatures } from '../policy/from-features.js';
-import { hasLogin } from '../policy/login.js';
+import { hasLogin } from '../features/https/login.js';
 import { millisecondsOf } from '../values/durations.js';
 import { headerBytes } from '../values/headers.js';
 import { NGINX_PREFIX, PREFIX } from '../values/prefixes.js';

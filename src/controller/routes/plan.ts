@@ -8,7 +8,7 @@ import { attempt, describeProblem, reportProblem, type RouteProblem, withAnswer 
 import { routeId, routeRank } from '../common/route-kinds.js';
 import { claimUserlist } from '../features/basic-auth/userlists.js';
 import { announceLoginRedirect } from '../features/https/login.js';
-import { publishServices } from '../features/zones/services.js';
+import { publishServices } from '../features/zones/feature.js';
 import { hasAccessFilter } from '../policy/filter-table.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
 import { attachPolicies } from './backend-tls.js';

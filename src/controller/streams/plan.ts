@@ -6,7 +6,7 @@ import { includesInternet } from '../common/ip-address.js';
 import type { Metered } from '../common/metering.js';
 import { attempt, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
-import { publishServices } from '../features/zones/services.js';
+import { publishServices } from '../features/zones/feature.js';
 import { withListeners } from '../routes/parents.js';
 import { publishRefusedServices } from '../routes/service-uses.js';
 import { declareRouteFaults } from '../routes/traffic.js';

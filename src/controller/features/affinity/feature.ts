@@ -19,6 +19,8 @@ declare module '../../backend/model.js' {
 
 export const AFFINITY = {
   annotations: ANNOTATIONS,
+  planIngress: (settings: Settings, { instance }) =>
+    settings.affinity ? { sessionCookie: cookieIdentity(instance, settings, '').name } : undefined,
   backendPolicy(settings: Settings, backend) {
     const sessionCookie = sessionCookieOf(settings, backend);
     return sessionCookie && { sessionCookie };

@@ -1,9 +1,14 @@
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
-import { basicAuthOf } from './userlists.js';
+import { basicAuthOf, checkUsers, claimUserlist } from './userlists.js';
 
 export const BASIC_AUTH = {
   annotations: ANNOTATIONS,
+  planIngress(settings: Settings, { instance, rank }) {
+    const { users } = checkUsers(instance, settings);
+    if (users) claimUserlist(instance, users, rank);
+    return users && { users };
+  },
   objectPolicy(settings: Settings, instance) {
     const basicAuth = basicAuthOf(instance, settings);
     return basicAuth && { basicAuth };

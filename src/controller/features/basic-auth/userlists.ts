@@ -7,12 +7,13 @@ import type { Secret } from '../../common/kubernetes.js';
 import { requireScript } from '../../common/lua.js';
 import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
 import { fieldOfRow } from '../../values/annotation.js';
+import type { IngressFacts } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import { costlyTotal, MAX_COSTLY_TOTAL, readUsers, type Users, usersMap } from './htpasswd.js';
 import type { BasicAuth, Userlist } from './model.js';
 
 /** A Secret in the object's namespace that has usable users. */
-export type UsersSource = { secret: string; format: string };
+export type UsersSource = NonNullable<IngressFacts['users']>;
 
 declare module '../../common/cells.js' {
   interface PlanningCells {

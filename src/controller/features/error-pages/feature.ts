@@ -2,8 +2,9 @@
 // through an internal frontend, from a backend that each object has for that purpose.
 import type { Backend, Upstream } from '../../backend/model.js';
 import { isName } from '../../common/fields.js';
+import { requireScript } from '../../common/lua.js';
 import type { ExtraContext } from '../../common/settings.js';
-import type { Annotation } from '../../values/annotation.js';
+import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { parseErrorCodes } from '../../values/upstream.js';
 import type { RouteNames } from '../default-backend/feature.js';
 import type { Feature } from '../feature.js';
@@ -73,6 +74,12 @@ export const ERROR_PAGE_REQUEST = {
 /** ingress/backends/error-pages.ts translates the annotation. */
 export const ERROR_PAGES = {
   annotations: ANNOTATIONS,
+  // The script stays loaded while the Service with the pages is missing, so that planning reads no Service.
+  planIngress(settings: SettingsOf<typeof ANNOTATIONS> & { defaultBackend?: string | undefined }, { instance }) {
+    if (settings.customHttpErrors && (settings.defaultBackend ?? errorPageService(instance.extraContext)) !== undefined)
+      requireScript(instance.shared, PAGES_SCRIPT);
+    return undefined;
+  },
   origin: 'custom-http-errors',
   rules: ({ errorPages }) =>
     errorPages && [{ snippet: 'backend-error-pages', args: { ...errorPages, stage: 'forwarded' } }],

@@ -1,12 +1,13 @@
 // Redirects to HTTPS, HSTS, and the rule that limits an ACME solver to challenges.
 import type { TrafficAction } from 'rendergate';
 import { listOf } from '../../common/fields.js';
-import type { Instance } from '../../common/instance.js';
+import { type Instance, silenced } from '../../common/instance.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { isNginxTrue, parseBoolean } from '../../values/basic.js';
 import type { MigratedIngress } from '../../values/migration.js';
+import { checkUsers } from '../basic-auth/userlists.js';
 import type { Feature } from '../feature.js';
-import { loginRedirectActions } from './login.js';
+import { announceLoginRedirect, hasLogin, loginRedirectActions, type LoginSettings } from './login.js';
 
 const ANNOTATIONS = {
   sslRedirect: {
@@ -99,6 +100,14 @@ export const HTTPS = {
 
 /** A route that has parents with access rules also writes it before those (routes/parent-rules.ts). */
 export const LOGIN_REDIRECT = {
+  planIngress(settings: Settings & LoginSettings, { instance, backends }) {
+    if (!hasLogin(instance, settings, checkUsers(silenced(instance), settings).users)) return undefined;
+    // Under the name of ingress-nginx, "true" is parsed as a text, and leaves out some hosts that have HTTPS.
+    const isDecided = Boolean(settings.forceSslRedirect) || typeof settings.sslRedirect === 'boolean';
+    if (isDecided || backends.every(({ solver }) => solver)) return undefined;
+    announceLoginRedirect(instance);
+    return { hasLogin: true };
+  },
   reason: 'https-redirect',
   rules: ({ loginRedirects: redirects, usesForwardedHost }) =>
     redirects && [

@@ -1,9 +1,14 @@
 // Where a host has HTTPS, a request over plain HTTP is redirected before any password or login.
 import type { TrafficAction } from 'rendergate';
 import type { Policy } from '../../backend/model.js';
-import type { Instance } from '../../common/instance.js';
+import { type Instance, silenced } from '../../common/instance.js';
 import { reportNewDefault } from '../../common/new-defaults.js';
 import { PREFIX } from '../../values/prefixes.js';
+import type { Settings as BasicAuthSettings } from '../basic-auth/annotations.js';
+import type { UsersSource } from '../basic-auth/userlists.js';
+import { externalAuthOf } from '../external-auth/policy.js';
+
+export type LoginSettings = BasicAuthSettings & Parameters<typeof externalAuthOf>[1];
 
 export const SSL_REDIRECT = `${PREFIX}ssl-redirect`;
 
@@ -31,6 +36,16 @@ declare module '../../common/cells.js' {
     /** It has one key while some object may redirect before a login. Only then do the frontends note a claim to HTTPS. */
     'login-redirect': true;
   }
+}
+
+/**
+ * While an object is planned: whether its annotations or the global authentication ask for a password or a login.
+ * @param users The result of `checkUsers`. Without usable ones, basic authentication refuses every request.
+ */
+export function hasLogin(instance: Instance, settings: LoginSettings, users: UsersSource | undefined): boolean {
+  const { externalAuth, blocked } = externalAuthOf(silenced(instance), settings);
+  if (blocked || settings.blocked) return false;
+  return (settings.authType ?? settings.authSecret) ? users !== undefined : externalAuth !== undefined;
 }
 
 /** Part of planning an object. */

@@ -6,16 +6,9 @@ import { protocolOf, upstreamOf } from '../../backend/upstream.js';
 import { type Instance, warn } from '../../common/instance.js';
 import type { Ingress } from '../../common/kubernetes.js';
 import { isRedirectTarget } from '../../features/rewrites/rewrite-target.js';
-import { requireScript } from '../../common/lua.js';
-import { type ErrorPages, errorPageService, PAGES_SCRIPT } from '../../features/error-pages/feature.js';
+import { type ErrorPages, errorPageService } from '../../features/error-pages/feature.js';
 import type { BackendDraft } from './draft.js';
 import { firstPortOf, routeNamesOf, withConsequence } from './default-backend.js';
-
-/** The script stays loaded while the Service with the pages is missing, so that planning reads no Service. */
-export function requireErrorPages({ shared, extraContext }: Instance, settings: Settings): void {
-  const hasPages = settings.defaultBackend !== undefined || errorPageService(extraContext) !== undefined;
-  if (settings.customHttpErrors && hasPages) requireScript(shared, PAGES_SCRIPT);
-}
 
 /**
  * The Service that has the pages for custom-http-errors. Tells the author about the errors that get no page.

@@ -43,12 +43,6 @@ export function httpsRedirects(
   return sslRedirect === true || (secured.length > 0 && secured.length === plan.hosts.length) || secured;
 }
 
-/** Whether nothing but a password or login decides about a redirect. */
-export function mayRedirectBeforeLogin({ sslRedirect, forceSslRedirect }: Settings): boolean {
-  // Under the name of ingress-nginx, "true" is parsed as a text, and leaves out some hosts that have HTTPS.
-  return !forceSslRedirect && typeof sslRedirect !== 'boolean';
-}
-
 /**
  * For an Ingress with a password or login: the redirect for its hosts that have HTTPS, with whichever certificate.
  * @param toHttps The result of `httpsRedirects`, whose hosts need no second redirect.

@@ -8,7 +8,7 @@ import { publishCanaryUses } from '../../backend/sharing.js';
 import { type Rank, winnerOf } from '../../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../../common/claims.js';
 import { objectKey, SAME_IN_NGINX, silenced, warn } from '../../common/instance.js';
-import { publishServices } from '../../features/zones/services.js';
+import { publishServices } from '../../features/zones/feature.js';
 import { ingressEntryPoint } from '../../common/traffic.js';
 import { WEIGHT_SCALE } from '../../features/canary/feature.js';
 import { NGINX_PREFIX, PREFIX } from '../../values/prefixes.js';
