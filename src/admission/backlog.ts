@@ -14,6 +14,7 @@ export class Backlog {
   /** The newest update of each object and of each list, oldest first. */
   readonly #unsent = new Map<string, BacklogUpdate>();
   readonly #waiters = new Set<{ readonly revision: number; readonly wake: () => void }>();
+  /** The newest revision of the watch, and that of the accepted root. The backlog is what lies between them. */
   #delivered = 0;
   #accepted = 0;
   /** The newest revision that the render thread has got. */

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import type { Checker, CheckOutcome, CheckRequest } from '../check/checker.js';
 import { isOf } from '../check/refusal.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
@@ -8,7 +8,7 @@ import type { ObjectRef } from '../render/protocol/objects.js';
 import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
 import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
-import { type QueuedJob, TurnQueue } from './turn-queue.js';
+import { type QueuedJob, FairQueue } from './fair-queue.js';
 
 export interface PlannedRender {
   readonly render: number;
@@ -56,17 +56,17 @@ const ABORTED: CheckOutcome = {
  * a stream of invalid changes cannot keep a valid one waiting.
  */
 export class CheckBatcher {
-  readonly #queue: TurnQueue<Waiting>;
+  readonly #queue: FairQueue<Waiting>;
 
   constructor(
     private readonly host: RenderHost,
     private readonly checker: Checker,
     private readonly verdicts: VerdictCache,
     private readonly policy: Pick<ScopePolicy, 'plan'>,
-    seats = 1,
+    concurrency = 1,
     private readonly limits?: () => Pick<CheckRequest, 'isSlow' | 'timeoutMs'>,
   ) {
-    this.#queue = new TurnQueue(seats, (job) => this.#serve(job));
+    this.#queue = new FairQueue(concurrency, (job) => this.#serve(job));
   }
 
   get length(): number {
@@ -114,8 +114,8 @@ export class CheckBatcher {
   }
 
   async #serve(first: Waiting): Promise<void> {
-    // Lets reviews that arrive in the same turn of the event loop share the run.
-    await nextTurn();
+    // Lets reviews that arrive in the same iteration of the event loop share the run.
+    await setImmediate();
     const group = groupOf(first, this.#queue.waiting);
     const [job, second] = group;
     if (job === undefined) return;
@@ -219,12 +219,12 @@ export class CheckBatcher {
   }
 }
 
-/** The jobs that share the turn of `first`. A user with more jobs than its sender would make that turn slow, and waits for its own. */
+/** The jobs that share the run of `first`. A user with more jobs than its sender would make that run slow, and waits for its own. */
 function groupOf(first: Waiting, waiting: readonly Waiting[]): readonly Waiting[] {
   const cohort = [first, ...waiting.filter((job) => job.cohort === first.cohort)];
   const counts = new Map<string, number>();
-  const countOf = ({ place }: Waiting): number => counts.get(place.user) ?? 0;
-  for (const job of cohort) counts.set(job.place.user, countOf(job) + 1);
+  const countOf = ({ entry }: Waiting): number => counts.get(entry.user) ?? 0;
+  for (const job of cohort) counts.set(job.entry.user, countOf(job) + 1);
   return cohort.filter((job) => isOpen(job) && countOf(job) <= countOf(first));
 }
 

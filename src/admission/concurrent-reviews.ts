@@ -1,3 +1,4 @@
+import PQueue from 'p-queue';
 import type { InputAccess } from '../render/protocol/messages.js';
 import { setLast } from '../util/set-last.js';
 
@@ -12,6 +13,8 @@ export interface Ticket {
  * checker. It is stale if one of them wrote an input that it read, or read an input that it wrote.
  */
 export class ConcurrentReviews {
+  /** Stale reviews render again one at a time, so that they do not make each other stale again. */
+  readonly rerenders = new PQueue({ concurrency: 1 });
   /** Oldest first. */
   readonly #open = new Set<Ticket>();
   /** The version at which each input was last read or written by an admitted change, oldest first. */

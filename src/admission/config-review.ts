@@ -4,12 +4,13 @@ import { ConfigError, type RenderConfig } from '../config/render-config.js';
 import { valueAt } from '../config/schema/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema/schema.js';
 import { IMAGE_ANNOTATION, SKIP_CHECK_ANNOTATION } from '../config/annotations.js';
-import type { ReviewHttpCall } from './admission.js';
+import type { ReviewTimes } from './deadline.js';
 import type { AdmissionRequest } from './decode-review.js';
-import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
-import { message, truncate, unjudgedMessage, warningLine } from './messages.js';
+import { allowed, denied, type ReviewResult, unjudged, withoutWork } from './verdict.js';
+import { message, truncate, unjudgedMessage } from './messages.js';
 import { namespaceOf, printable } from './reviewed-change.js';
 import { textOf } from '../store/canonical.js';
+import { CpuShare } from '../util/cpu-time.js';
 
 export type ConfigVerdict =
   { readonly kind: 'passed' } | { readonly kind: 'refused' | 'unchecked'; readonly message: string };
@@ -17,10 +18,8 @@ export type ConfigVerdict =
 /** `busy`: the check could not run or end in time, so a retry can get a verdict. */
 export type CheckAnswer = ConfigVerdict | { readonly kind: 'busy'; readonly message: string };
 
-type ConfigCall = Pick<ReviewHttpCall, 'timeout' | 'receivedAt' | 'signal'>;
-
 /** Renders a configuration without objects and runs the checker, within the time of the call. */
-export type ConfigCheck = (config: RenderConfig, call: ConfigCall) => Promise<CheckAnswer>;
+export type ConfigCheck = (config: RenderConfig, call: ReviewTimes) => Promise<CheckAnswer>;
 
 export interface ConfigReviewOptions {
   /** Parses and compiles an object; throws ConfigError with every mistake. */
@@ -44,6 +43,29 @@ const BUSY_FIX = `retry; if it persists, give rendergate more CPU, or set the an
 
 const [GROUP] = API_VERSION.split('/');
 
+/** One review of the shipped configuration takes some 50 ms. */
+const BURST_MS = 1_000;
+const CPU_SHARE = 0.25;
+
+/** Templates are compiled on the main thread, so the CPU share of these reviews is limited to keep the others going. */
+export class ConfigReviews {
+  readonly #share = new CpuShare(BURST_MS, CPU_SHARE);
+
+  constructor(private readonly options: ConfigReviewOptions) {}
+
+  /** Never rejects. */
+  async review({ request }: { readonly request: AdmissionRequest }, call: ReviewTimes): Promise<ReviewResult> {
+    const review = isConfigReview(request) ? reviewConfig : reviewMounted;
+    try {
+      const result = await this.#share.spend(() => review(request, this.options, call));
+      return result ?? busy('too many RenderConfigs are sent for review at once');
+    } catch {
+      const fix = 'retry; if it persists, report a bug with this message';
+      return withoutWork(unjudged('internal', unjudgedMessage('internal error in rendergate', fix)));
+    }
+  }
+}
+
 export function isConfigReview({ group, kind, subResource, operation }: AdmissionRequest): boolean {
   return group === GROUP && kind === KIND && subResource === '' && operation !== 'CONNECT';
 }
@@ -60,12 +82,12 @@ export function configLabel(request: AdmissionRequest): string {
 export async function reviewConfig(
   request: AdmissionRequest,
   { parse, followed, check }: ConfigReviewOptions,
-  call: ConfigCall,
-): Promise<Judgement> {
+  call: ReviewTimes,
+): Promise<ReviewResult> {
   const isFollowed = followed?.namespace === namespaceOf(request) && followed.name === nameOf(request);
   if (request.operation === 'DELETE') return allowed('deletion', isFollowed ? [DELETED] : []);
   // It is terminating and no longer used, so the removal of its finalizers must not be blocked.
-  if (typeof valueAt(request.object, ['metadata', 'deletionTimestamp']) === 'string') return allowed('dying', []);
+  if (typeof valueAt(request.object, ['metadata', 'deletionTimestamp']) === 'string') return allowed('dying');
   const target = followed === undefined ? 'a file' : `${followed.namespace}/${followed.name}`;
   const notUsed = isFollowed ? [] : [`this RenderConfig is not used: rendergate watches ${target}`];
   const isChanged = !isDeepStrictEqual(request.object?.['spec'], request.oldObject?.['spec']);
@@ -84,17 +106,17 @@ export function isMountedReview(request: AdmissionRequest, { mounted }: ConfigRe
 export async function reviewMounted(
   request: AdmissionRequest,
   { mounted, check }: ConfigReviewOptions,
-  call: ConfigCall,
-): Promise<Judgement> {
+  call: ReviewTimes,
+): Promise<ReviewResult> {
   const { object, oldObject } = request;
   const isUnchanged = ['data', 'binaryData'].every((field) => isDeepStrictEqual(object?.[field], oldObject?.[field]));
-  if (mounted === undefined || isUnchanged) return allowed('unchanged', []);
-  const judgement = await judge(request, mounted.parse, [], (config) => check?.(config, call));
-  const { decision } = judgement;
+  if (mounted === undefined || isUnchanged) return allowed('unchanged');
+  const result = await judge(request, mounted.parse, [], (config) => check?.(config, call));
+  const { verdict } = result;
   const isSameImage = annotation(object, IMAGE_ANNOTATION) === annotation(oldObject, IMAGE_ANNOTATION);
-  if (decision.kind !== 'denied' || isSameImage) return judgement;
+  if (verdict.kind !== 'denied' || isSameImage) return result;
   // The new image may know settings that this one does not.
-  const cause = decision.message.split('\neffect: ')[0] ?? '';
+  const cause = verdict.message.split('\neffect: ')[0] ?? '';
   return allowed('config', [
     `the running image refuses this configuration, and the new image may refuse it too: ${cause}`,
   ]);
@@ -105,7 +127,7 @@ async function judge(
   parse: ConfigReviewOptions['parse'],
   notes: readonly string[],
   check: (config: RenderConfig) => Promise<CheckAnswer> | undefined,
-): Promise<Judgement> {
+): Promise<ReviewResult> {
   const { object = {} } = request;
   if (JSON.stringify(object).length > MAX_CHARACTERS) return allowed('large', [TOO_LARGE]);
   let config: RenderConfig;
@@ -116,7 +138,7 @@ async function judge(
     return withoutWork(denied('config', denyText(configLabel(request), error)));
   }
   const verdict = annotation(object, SKIP_CHECK_ANNOTATION) === 'true' ? undefined : await check(config);
-  if (verdict?.kind === 'busy') return busyJudgement(verdict.message, BUSY_FIX);
+  if (verdict?.kind === 'busy') return busy(verdict.message, BUSY_FIX);
   if (verdict?.kind === 'refused') {
     const fix = `fix:    correct it and apply it again; if it only passes with your objects, set the annotation ${SKIP_CHECK_ANNOTATION}: "true"`;
     const cause = truncate(`${configLabel(request)}: ${verdict.message}`, 1_400);
@@ -127,12 +149,8 @@ async function judge(
   return allowed('config', [...notes, ...(config.warnings ?? []), ...unchecked]);
 }
 
-export function busyJudgement(cause: string, fix = 'retry'): Judgement {
+function busy(cause: string, fix = 'retry'): ReviewResult {
   return withoutWork(unjudged('busy', unjudgedMessage(cause, fix)));
-}
-
-function allowed(reason: string, warnings: readonly string[]): Judgement {
-  return { ...withoutWork({ kind: 'allowed', reason }), warnings: warnings.map(warningLine) };
 }
 
 function annotation(object: unknown, name: string): unknown {

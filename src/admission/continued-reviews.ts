@@ -1,18 +1,20 @@
 import type { RenderHost } from '../render/host/render-host.js';
 import { refKey } from '../render/protocol/keys.js';
-import { type Decision, type Judgement, unjudged, withoutWork } from './decision.js';
-import { endsInTime, type ReviewRequest } from './judge-call.js';
+import { type Verdict, type ReviewResult, unjudged, withoutWork } from './verdict.js';
+import { endsInTime } from './deadline.js';
 import { unjudgedMessage } from './messages.js';
-import type { Place } from './review-line.js';
-import { ReviewProgress } from './review-progress.js';
+import { type QueueEntry, ReviewProgress, type ReviewRequest } from './review-queue.js';
 import { contentDigest } from './reviewed-change.js';
 
 /** The work that one request has started. */
 export interface Attempt {
-  readonly place: Place;
+  readonly entry: QueueEntry;
   /** Never rejects. */
-  readonly judgement: Promise<Judgement>;
+  readonly result: Promise<ReviewResult>;
 }
+
+/** Starts the work for a request, on the progress of its earlier tries. */
+type Start = (progress: ReviewProgress) => Attempt;
 
 /** What a change needs of a verdict. With `wanted`, it is admitted without one in the end. With `optional`, at its first deadline. */
 export type VerdictNeed = 'required' | 'wanted' | 'optional';
@@ -25,7 +27,7 @@ interface Kept {
   /** The requests for it so far. */
   tries: number;
   /** What the previous attempt came to after its client had been answered. */
-  previous?: Decision;
+  previous?: Verdict;
   /** When the last request for it was answered. Infinity while one is open. */
   askedAt: number;
 }
@@ -50,59 +52,56 @@ const GIVEN_UP = withoutWork(
  * not get the old verdict. It is judged on its own inputs, with the progress so far (docs/internals/architecture.md#long-reviews).
  */
 export class ContinuedReviews {
-  /** By user. */
+  /** By user, and at most `MAX_USERS`. Each owns its render handles until it is dropped. */
   readonly #kept = new Map<string, Kept>();
 
-  constructor(
-    private readonly host: Pick<RenderHost, 'openHandles'>,
-    private readonly start: (request: ReviewRequest, progress: ReviewProgress) => Attempt,
-  ) {}
+  constructor(private readonly host: Pick<RenderHost, 'openHandles'>) {}
 
   /** Answers by the request's deadline. */
-  async judge(request: ReviewRequest, need: VerdictNeed): Promise<Judgement> {
+  async run(request: ReviewRequest, need: VerdictNeed, start: Start): Promise<ReviewResult> {
     const kept = this.#keptFor(request);
-    if (kept === undefined || need === 'optional') return this.#judgeAnew(request, need);
+    if (kept === undefined || need === 'optional') return this.#runAnew(request, need, start);
     kept.askedAt = Infinity;
     kept.expiry.refresh();
-    const judgement = await this.#resume(request, kept);
+    const result = await this.#resume(request, kept, start);
     kept.askedAt = performance.now();
-    const { kind, reason } = judgement.decision;
+    const { kind, reason } = result.verdict;
     const willRetry = need === 'required' ? kind === 'unjudged' : reason === 'continuing';
     kept.tries++;
     const tries = need === 'wanted' ? triesOnAllReplicas(kept, request) : kept.tries;
-    if (willRetry && tries < MAX_TRIES[need]) return judgement;
+    if (willRetry && tries < MAX_TRIES[need]) return result;
     this.#drop(kept);
-    return reason === 'continuing' ? GIVEN_UP : judgement;
+    return reason === 'continuing' ? GIVEN_UP : result;
   }
 
   close(): void {
     for (const kept of this.#kept.values()) this.#drop(kept);
   }
 
-  async #judgeAnew(request: ReviewRequest, need: VerdictNeed): Promise<Judgement> {
+  async #runAnew(request: ReviewRequest, need: VerdictNeed, start: Start): Promise<ReviewResult> {
     const progress = new ReviewProgress(this.host.openHandles());
-    const attempt = this.start(request, progress);
+    const attempt = start(progress);
     const keep = (): boolean => need !== 'optional' && !request.signal.aborted && this.#keep(request, attempt);
-    if (!(await endsInTime(request, attempt.judgement))) {
+    if (!(await endsInTime(request, attempt.result))) {
       if (progress.isCostly && keep()) return continuing(attempt);
-      attempt.place.leave();
+      attempt.entry.done();
     }
-    const judgement = await attempt.judgement;
-    const { kind, reason } = judgement.decision;
+    const result = await attempt.result;
+    const { kind, reason } = result.verdict;
     const wasCheckStopped = reason === 'checker-aborted';
     if (wasCheckStopped && progress.isLong && keep()) return continuing(attempt);
     const isWorthKeeping = need === 'required' && kind === 'unjudged' && (progress.isLong || wasCheckStopped);
     if (!isWorthKeeping || !keep()) progress.handles.close();
-    return judgement;
+    return result;
   }
 
-  async #resume(request: ReviewRequest, kept: Kept): Promise<Judgement> {
-    const { place, judgement } = kept.attempt;
-    if (!(await endsInTime(request, judgement))) return continuing(kept.attempt, kept.previous);
-    if (place.isAnswered) kept.previous = (await judgement).decision;
-    kept.attempt = this.start(request, place.progress);
-    const isInTime = await endsInTime(request, kept.attempt.judgement);
-    return isInTime ? kept.attempt.judgement : continuing(kept.attempt, kept.previous);
+  async #resume(request: ReviewRequest, kept: Kept, start: Start): Promise<ReviewResult> {
+    const { entry, result } = kept.attempt;
+    if (!(await endsInTime(request, result))) return continuing(kept.attempt, kept.previous);
+    if (entry.isAnswered) kept.previous = (await result).verdict;
+    kept.attempt = start(entry.progress);
+    const isInTime = await endsInTime(request, kept.attempt.result);
+    return isInTime ? kept.attempt.result : continuing(kept.attempt, kept.previous);
   }
 
   #keptFor({ user, reviewed: { change } }: ReviewRequest): Kept | undefined {
@@ -128,15 +127,15 @@ export class ContinuedReviews {
     const expiry = setTimeout(() => this.#drop(kept), KEPT_MS).unref();
     const kept: Kept = { request, digest, expiry, attempt, tries: 1, askedAt: performance.now() };
     this.#kept.set(request.user, kept);
-    attempt.place.progress.hasMissedDeadline = true;
+    attempt.entry.progress.hasMissedDeadline = true;
     return true;
   }
 
-  #drop({ request, expiry, attempt: { place, judgement } }: Kept): void {
+  #drop({ request, expiry, attempt: { entry, result } }: Kept): void {
     this.#kept.delete(request.user);
     clearTimeout(expiry);
-    place.leave();
-    void judgement.then(() => place.progress.handles.close());
+    entry.done();
+    void result.then(() => entry.progress.handles.close());
   }
 }
 
@@ -146,8 +145,8 @@ function triesOnAllReplicas(kept: Kept, { receivedAt, deadline }: ReviewRequest)
   return Math.max(kept.tries, 1 + Math.floor((receivedAt - kept.request.receivedAt) / tryMs));
 }
 
-function continuing({ place }: Attempt, previous?: Decision): Judgement {
-  place.isAnswered = true;
+function continuing({ entry }: Attempt, previous?: Verdict): ReviewResult {
+  entry.isAnswered = true;
   const cause = 'this review needs more time than one request has, and goes on in the background';
   const hasFailed = previous !== undefined && previous.kind !== 'allowed';
   const earlier = hasFailed ? `; its previous run ended with: ${previous.message.split('\n')[0]}` : '';

@@ -4,7 +4,6 @@ import { endOfString } from '../util/json-string.js';
 
 /** The fields of an AdmissionReview v1 that rendergate reads. Others are ignored. */
 export interface AdmissionRequest {
-  readonly apiVersion: string;
   readonly uid: string;
   readonly group: string;
   readonly kind: string;
@@ -22,9 +21,9 @@ export interface AdmissionRequest {
 export type DecodedReview =
   | { readonly kind: 'request'; readonly request: AdmissionRequest }
   /** Answered with an AdmissionReview when there is a uid, else with HTTP 400. */
-  | { readonly kind: 'malformed'; readonly uid: string; readonly apiVersion: string; readonly message: string };
+  | { readonly kind: 'malformed'; readonly uid: string; readonly message: string };
 
-const API_VERSION = 'admission.k8s.io/v1';
+export const API_VERSION = 'admission.k8s.io/v1';
 
 /** Parses a request body. Never throws. */
 export function decodeReview(body: string): DecodedReview {
@@ -71,7 +70,7 @@ function uidByPattern(body: string): string {
 }
 
 function malformed(uid: string, message: string): DecodedReview {
-  return { kind: 'malformed', uid, apiVersion: API_VERSION, message };
+  return { kind: 'malformed', uid, message };
 }
 
 function decodeDocument(document: unknown): DecodedReview {
@@ -98,7 +97,6 @@ function decodeDocument(document: unknown): DecodedReview {
 function decodeRequest(request: Readonly<Record<string, unknown>>, uid: string): AdmissionRequest {
   const kind = request['kind'];
   return {
-    apiVersion: API_VERSION,
     uid,
     group: textOf(kind, 'group'),
     kind: textOf(kind, 'kind'),

@@ -30,10 +30,13 @@ const MAX_BYTES = 32 * 1024 * 1024;
  * every review would cost more than the review.
  */
 export class Ledger {
+  /** By uid, or by name without one. Oldest first, and the render thread has exactly these. */
   readonly #entries = new Map<string, Entry>();
   /** The entry keys of each name. A name that is reused with another uid has several. */
   readonly #keys = new Map<string, Set<string>>();
+  /** The sum over the entries. */
   #bytes = 0;
+  /** Numbers are never reused. */
   #last = 0;
 
   constructor(private readonly sink: LedgerSink) {}

@@ -2,7 +2,6 @@ import { refKey } from '../render/protocol/keys.js';
 import type { TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
 import type { RenderProgress } from '../render/protocol/progress.js';
-import type { Decision, Judgement } from './decision.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 /** Room for an object, a field, a cause and a fix. */
@@ -160,17 +159,9 @@ export function noRootMessage(state: string): string {
 }
 
 /** In `warn` mode the change is admitted, so the message's effect is false, and so is the advice to retry. */
-export function warnModeWarning({ kind, message: text }: Exclude<Decision, { kind: 'allowed' }>): string {
+export function warnModeWarning({ kind, message: text }: { kind: 'denied' | 'unjudged'; message: string }): string {
   const lines = text.split('\n').filter((line, at) => at === 0 || (kind === 'denied' && !line.startsWith('effect: ')));
   return warningLine(`would be ${kind}: ${lines.join(' ')}`);
-}
-
-/** Tells operators how to unblock the cluster when a review is not judged. Each install has its own registration. */
-export function withBypass(judgement: Judgement, registration: string = 'rendergate'): Judgement {
-  const { decision } = judgement;
-  if (decision.kind !== 'unjudged') return judgement;
-  const bypass = `emergency bypass for operators: kubectl delete validatingwebhookconfiguration ${registration}`;
-  return { ...judgement, decision: { ...decision, message: `${decision.message}\n${bypass}` } };
 }
 
 /** No estimate before a tenth is done. */

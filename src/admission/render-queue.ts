@@ -3,19 +3,18 @@ import type { RenderHost } from '../render/host/render-host.js';
 import type { ReviewReply } from '../render/protocol/messages.js';
 import { hasUsedLimit, wallTimeFor } from '../util/cpu-time.js';
 import { unlessAborted } from '../util/limited-signal.js';
-import { BatchWindow } from './batch-window.js';
 import { KEPT_MS } from './continued-reviews.js';
-import type { JudgeCall } from './judge-call.js';
+import type { QueuedReview } from './review-queue.js';
 import type { Ledger } from './ledger.js';
-import { type QueuedJob, TurnQueue } from './turn-queue.js';
+import { type QueuedJob, FairQueue } from './fair-queue.js';
 
-interface Turn extends QueuedJob {
+interface RenderJob extends QueuedJob {
   /** Sends the requests, and resolves when the thread has answered them. */
   readonly send: () => Promise<void>;
 }
 
 interface Render {
-  readonly call: JudgeCall;
+  readonly call: QueuedReview;
   readonly timeoutMs: number;
   readonly without?: 'all' | undefined;
   readonly continues?: boolean;
@@ -25,17 +24,18 @@ const LATE: ReviewReply = { render: { kind: 'late' }, related: [], own: undefine
 
 /** Ordinary reviews end in their first slice. The later ones are short, because each request of other work waits for one. */
 const SLICE_MS = { first: 200, later: 20 };
-/** While no other review waits, a turn has as many slices as fit this time. An aborted review stops only between turns. */
-const LONG_TURN_MS = 1_000;
+/** While no other review waits, a job has as many slices as fit this time. An aborted review stops only between jobs. */
+const LONG_JOB_MS = 1_000;
 /** An instance that starts at the end of a slice still has the rest of the timeout. */
 const MAX_SHARE_OF_TIMEOUT = 0.1;
 
-/** Gives reviews their turns on the render thread. Every method returns when the review's signal aborts, or throws ThreadLost. */
+/** Queues the renders of reviews for the render thread. Every method returns when the review's signal aborts, or throws ThreadLost. */
 export class RenderQueue {
   // A check needs several requests. Each of them would otherwise wait for another render.
-  readonly #queue = new TurnQueue<Turn>(1, (turn) => this.host.checksPrepared().then(turn.send));
+  readonly #queue = new FairQueue<RenderJob>(1, (job) => this.host.checksPrepared().then(job.send));
   readonly #window = new BatchWindow();
-  #longTurns = 0;
+  /** The running jobs that go on from slice to slice until they are preempted. */
+  #preemptible = 0;
 
   constructor(
     private readonly host: Pick<RenderHost, 'review' | 'checksPrepared' | 'tell'>,
@@ -47,7 +47,7 @@ export class RenderQueue {
    * The timeout counts CPU time, but V8 can stop a render only by the wall clock. So a render that was stopped on a slow machine
    * is repeated with more time. It gets at most half of what is left, because other reviews wait meanwhile.
    */
-  async render(call: JudgeCall, without?: 'all'): Promise<ReviewReply> {
+  async render(call: QueuedReview, without?: 'all'): Promise<ReviewReply> {
     const limitMs = this.settings.renderTimeoutMs;
     for (let wallMs = limitMs; ;) {
       const [reply = LATE] = await this.#inSlices({ call, without, timeoutMs: wallMs });
@@ -60,7 +60,7 @@ export class RenderQueue {
   }
 
   /** Renders the backlog with the change, and without it and the ledger. Both have the same backlog. */
-  async renderOnBacklog(call: JudgeCall): Promise<{ included: ReviewReply; alone: ReviewReply }> {
+  async renderOnBacklog(call: QueuedReview): Promise<{ included: ReviewReply; alone: ReviewReply }> {
     const timeoutMs = this.settings.renderTimeoutMs;
     const [included = LATE, alone = LATE] = await this.#inSlices(
       { call: { ...call, backlog: 'include' }, timeoutMs },
@@ -70,30 +70,30 @@ export class RenderQueue {
   }
 
   /** Resolves when a rendered review should wait no longer for others of its user that could share its check. */
-  async awaitOthers(call: JudgeCall): Promise<void> {
-    const hasOthers = this.#queue.waiting.some(({ place }) => place.user === call.user && !place.progress.isLong);
+  async awaitOthers(call: QueuedReview): Promise<void> {
+    const hasOthers = this.#queue.waiting.some(({ entry }) => entry.user === call.user && !entry.progress.isLong);
     if (hasOthers) await this.#window.join(call);
   }
 
-  /** Takes turns until the first render has ended. The others are part of its first turn. */
+  /** Queues jobs until the first render has ended. The others are part of its first job. */
   async #inSlices(first: Render, ...others: readonly Render[]): Promise<readonly ReviewReply[]> {
     const { call } = first;
-    const replies = await this.#inOneTurn(call, [first, ...others]);
+    const replies = await this.#inOneJob(call, [first, ...others]);
     let [reply = LATE] = replies;
     while (reply.render.kind === 'paused') {
-      call.place.progress.session = reply.render.session;
-      [reply = LATE] = await this.#inOneTurn(call, [{ ...first, continues: true }]);
+      call.entry.progress.session = reply.render.session;
+      [reply = LATE] = await this.#inOneJob(call, [{ ...first, continues: true }]);
     }
     return [reply, ...replies.slice(1)];
   }
 
-  async #inOneTurn({ place, signal }: JudgeCall, renders: readonly Render[]): Promise<readonly ReviewReply[]> {
+  async #inOneJob({ entry, signal }: QueuedReview, renders: readonly Render[]): Promise<readonly ReviewReply[]> {
     if (signal.aborted) return [];
     let answer: (replies: Promise<readonly ReviewReply[]>) => void = () => undefined;
     const asked = new Promise<readonly ReviewReply[]>((resolve) => (answer = resolve));
-    const turn: Turn = {
-      place,
-      // A render that waits for a URL or an object gives up its seat.
+    const job: RenderJob = {
+      entry,
+      // A render that waits for a URL or an object lets the next job start.
       send: () =>
         new Promise((resolve) => {
           const release = (): void => resolve();
@@ -102,19 +102,19 @@ export class RenderQueue {
           answer(replies);
         }),
     };
-    if (this.#longTurns > 0) this.host.tell('endTurn', null);
-    this.#queue.add(turn);
+    if (this.#preemptible > 0) this.host.tell('preempt', null);
+    this.#queue.add(job);
     try {
       return (await unlessAborted(asked, signal)) ? await asked : [];
     } finally {
-      this.#queue.remove(turn);
+      this.#queue.remove(job);
       if (!this.#queue.hasWaiting) this.#window.flush();
     }
   }
 
   async #send({ call, without, timeoutMs, continues = false }: Render, onSuspended: () => void): Promise<ReviewReply> {
     const { ledger } = this;
-    const { session, isLong, handles } = call.place.progress;
+    const { session, isLong, handles } = call.entry.progress;
     const sliceMs = Math.min(continues ? SLICE_MS.later : SLICE_MS.first, timeoutMs * MAX_SHARE_OF_TIMEOUT);
     const body = {
       without: without ?? [...ledger.own(call.reviewed), ...(call.backlog === 'include' ? ledger.delivered : [])],
@@ -128,16 +128,60 @@ export class RenderQueue {
       ...(call.backlog !== 'alone' && { sliceMs, session, continues }),
     };
     if (!continues || this.#queue.hasWaiting) return this.host.review(body, call.signal, handles, onSuspended);
-    this.#longTurns++;
+    this.#preemptible++;
     try {
       return await this.host.review(
-        { ...body, turnEndsAt: Date.now() + LONG_TURN_MS },
+        { ...body, runsUntil: Date.now() + LONG_JOB_MS },
         call.signal,
         handles,
         onSuspended,
       );
     } finally {
-      this.#longTurns--;
+      this.#preemptible--;
     }
+  }
+}
+
+/** A review may wait for this share of the time that it has already taken, so one that was not queued hardly waits. */
+const ELAPSED_SHARE = 0.5;
+const REMAINING_SHARE = 0.25;
+
+interface Batch {
+  readonly startsAt: number;
+  readonly started: Promise<void>;
+  readonly start: () => void;
+}
+
+/**
+ * Holds rendered reviews back while others wait for the render thread, so that they reach the checker together. In a burst,
+ * many small checks would take the CPU that the remaining renders need.
+ */
+export class BatchWindow {
+  /** In the order of their start. */
+  #batches: readonly Batch[] = [];
+
+  /** Joins the last batch that starts soon enough, or opens one. */
+  join({ receivedAt, deadline }: { readonly receivedAt: number; readonly deadline: number }): Promise<void> {
+    const now = performance.now();
+    const waitMs = Math.min((now - receivedAt) * ELAPSED_SHARE, (deadline - now) * REMAINING_SHARE);
+    return (this.#batches.findLast(({ startsAt }) => startsAt <= now + waitMs) ?? this.#open(waitMs)).started;
+  }
+
+  /** No further review is about to arrive. */
+  flush(): void {
+    for (const batch of this.#batches) batch.start();
+  }
+
+  #open(waitMs: number): Batch {
+    const { promise: started, resolve } = Promise.withResolvers<void>();
+    const start = (): void => {
+      clearTimeout(timer);
+      this.#batches = this.#batches.filter((other) => other !== batch);
+      resolve();
+    };
+    const timer = setTimeout(start, waitMs);
+    const batch = { startsAt: performance.now() + waitMs, started, start };
+    this.#batches = [batch, ...this.#batches];
+    return batch;
   }
 }

@@ -1,5 +1,5 @@
 import { setLast } from '../util/set-last.js';
-import type { Decision } from './decision.js';
+import type { Verdict } from './verdict.js';
 
 /** A user, for as long as it has open or deferred reviews. */
 interface Backlog {
@@ -37,8 +37,8 @@ export class RetryDelays {
 
   constructor(private readonly random: () => number = Math.random) {}
 
-  /** Counts a review. The returned function takes its decision, and gives it back with the delay. */
-  open(user: string, object: string): (decision: Decision) => Decision {
+  /** Counts a review. The returned function takes its verdict, and gives it back with the delay. */
+  open(user: string, object: string): (verdict: Verdict) => Verdict {
     const backlog = this.#backlogs.get(user) ?? newBacklog();
     const earlier = backlog.deferred.get(object);
     const forget = (): void => {
@@ -49,18 +49,18 @@ export class RetryDelays {
     this.#backlogs.set(user, backlog);
     backlog.open++;
     forget();
-    return (decision) => {
+    return (verdict) => {
       backlog.open--;
-      if (decision.kind !== 'unjudged') backlog.judged++;
-      if (decision.kind !== 'unjudged' || !DUE_TO_LOAD.has(decision.reason)) {
+      if (verdict.kind !== 'unjudged') backlog.judged++;
+      if (verdict.kind !== 'unjudged' || !DUE_TO_LOAD.has(verdict.reason)) {
         forget();
-        return decision;
+        return verdict;
       }
       const times = (earlier?.times ?? 0) + 1;
       const retryAfterSeconds = 1 + Math.floor(this.random() * longestDelay(backlog, times));
       const expiry = setTimeout(forget, (retryAfterSeconds + GRACE_SECONDS) * 1000).unref();
       setLast(backlog.deferred, object, { times, expiry }, MAX_DEFERRED);
-      return { ...decision, retryAfterSeconds };
+      return { ...verdict, retryAfterSeconds };
     };
   }
 }

@@ -8,6 +8,8 @@ import type { ObjectChange } from '../render/protocol/objects.js';
 import { type AdmissionRequest, asRecord } from './decode-review.js';
 import { textOf } from '../store/canonical.js';
 
+type Operation = 'CREATE' | 'UPDATE' | 'DELETE';
+
 export type Scope =
   /** No render can see the change, so it is allowed without work. */
   | { readonly kind: 'outside'; readonly reason: 'subresource' | 'connect' | 'out-of-scope'; readonly warning?: string }
@@ -16,15 +18,17 @@ export type Scope =
 
 export interface ReviewedChange {
   readonly change: ObjectChange;
-  readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
   /** `ingresses shop/web`. */
   readonly label: string;
   /** `shop/web`, or only the name of a cluster-scoped object. */
   readonly title: string;
   /** Empty if the object has no uid yet. */
   readonly objectUid: string;
-  /** The object is being deleted, and only its finalizers or similar metadata change. No fault may block that. */
-  readonly dying: boolean;
+  /**
+   * Why no fault may deny the change. With `deletion`, the render loses the object. With `dying`, the object is being deleted,
+   * and only its finalizers or similar metadata change.
+   */
+  readonly exemption?: 'deletion' | 'dying' | undefined;
   readonly dryRun: boolean;
 }
 
@@ -54,9 +58,9 @@ export function scopeOf(request: AdmissionRequest, config: RenderConfig): Scope 
  */
 function operationSeen(
   request: AdmissionRequest,
-  operation: ReviewedChange['operation'],
+  operation: Operation,
   selects: Selects | undefined,
-): ReviewedChange['operation'] | undefined {
+): Operation | undefined {
   const sees = (object: AdmissionRequest['object']): boolean =>
     object === undefined || selects === undefined || selects(object, namespaceOf(request));
   if (operation !== 'DELETE' && sees(request.object)) return operation;
@@ -68,9 +72,10 @@ function matches(resource: WatchedResource, request: AdmissionRequest): boolean 
   return group === request.group && resource.kind === request.kind;
 }
 
-function changeOf(request: AdmissionRequest, watched: WatchedResource, operation: ReviewedChange['operation']): Scope {
-  const object = operation === 'DELETE' ? (request.oldObject ?? request.object) : request.object;
-  if (object === undefined && operation !== 'DELETE') {
+function changeOf(request: AdmissionRequest, watched: WatchedResource, operation: Operation): Scope {
+  const isDeletion = operation === 'DELETE';
+  const object = isDeletion ? (request.oldObject ?? request.object) : request.object;
+  if (object === undefined && !isDeletion) {
     return { kind: 'refused', message: `a ${operation} without request.object can't be judged; the object is missing` };
   }
   const metadata = asRecord(object?.['metadata']);
@@ -81,16 +86,16 @@ function changeOf(request: AdmissionRequest, watched: WatchedResource, operation
       kind: 'refused',
       message: `a ${operation} without request.name and without an object does not identify an object`,
     };
-  const text = operation === 'DELETE' || object === undefined ? undefined : objectText(object, namespace, name);
+  const text = isDeletion || object === undefined ? undefined : objectText(object, namespace, name);
+  const isDying = textOf(metadata, 'deletionTimestamp') !== '' && hasSameContent(object, request.oldObject);
   return {
     kind: 'change',
     change: {
       change: { alias: watched.alias, namespace, name, text },
-      operation,
       label: objectLabel(watched.alias, namespace, name),
       title: namespace === '' ? name : `${namespace}/${name}`,
       objectUid: textOf(metadata, 'uid'),
-      dying: textOf(metadata, 'deletionTimestamp') !== '' && hasSameContent(object, request.oldObject),
+      exemption: isDeletion ? 'deletion' : isDying ? 'dying' : undefined,
       dryRun: request.dryRun,
     },
   };

@@ -5,6 +5,8 @@ import type { Audit } from '../reconcile/audit.js';
 import type { Coordinator } from '../reconcile/coordinator.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import type { HealthCheck, HealthResult } from '../server/contract.js';
+import type { FollowedConfig } from './iterations/followed-config.js';
+import type { LeaderTasks } from './leader-tasks.js';
 
 export interface ReadyParts {
   readonly host: Pick<RenderHost, 'rooted' | 'rendersCold' | 'progress' | 'firstCheckSeconds'>;
@@ -99,4 +101,30 @@ function coldState({ host }: ReadyParts): string {
 function reconcile({ coordinator: { problem, quarantined } }: ReadyParts): HealthResult {
   if (problem !== undefined) return { ok: true, note: problem.split('\n')[0] ?? problem };
   return quarantined.length === 0 ? { ok: true } : { ok: true, note: `objects in quarantine: ${quarantined.length}` };
+}
+
+/** The entries of /livez. */
+export const LIVE: readonly HealthCheck[] = [{ name: 'ping', check: () => ({ ok: true }) }];
+
+/** The entries of /readyz until the configuration is opened. */
+export const STARTING: readonly HealthCheck[] = [
+  { name: 'start', check: () => ({ ok: false, reason: 'the process has just started; nothing is served yet' }) },
+];
+
+/** The entries of /readyz until HTTPS is served: the missing certificate and its possible causes. */
+export function startChecks(iterations: FollowedConfig, leaderTasks: LeaderTasks): readonly HealthCheck[] {
+  const problems = (): readonly string[] => iterations.current?.cluster.problems ?? [];
+  const certificate = (): string => leaderTasks.certificate?.whyNone ?? 'it is being loaded';
+  return [
+    {
+      name: 'certificate',
+      check: () => ({ ok: false, reason: `no certificate yet, so HTTPS is not served: ${certificate()}` }),
+    },
+    {
+      name: 'sources',
+      check: () => (problems().length === 0 ? { ok: true } : { ok: false, reason: problems().join('; ') }),
+    },
+    ...iterations.checks,
+    ...leaderTasks.checks,
+  ];
 }

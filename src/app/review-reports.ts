@@ -1,4 +1,6 @@
+import type { Logger } from 'pino';
 import type { ReviewRecord } from '../admission/review-record.js';
+import { round } from '../util/statistics.js';
 
 /** A batch is reported after this delay, or when it reaches this size. */
 const DELAY_MS = 10;
@@ -23,4 +25,21 @@ export class ReviewReports {
     this.#waiting = [];
     for (const record of records) this.report(record);
   }
+}
+
+export function logReview(log: Logger, record: ReviewRecord): void {
+  const { message, phasesMs, totalMs, ...rest } = record;
+  const phases = Object.fromEntries(
+    Object.entries(phasesMs).map(([phase, ms]: [string, number]) => [phase, round(ms)]),
+  );
+  log.info(
+    {
+      ...rest,
+      subject: undefined,
+      phasesMs: phases,
+      totalMs: round(totalMs),
+      ...(message === '' ? {} : { cause: message.split('\n')[0] }),
+    },
+    'review',
+  );
 }

@@ -25,7 +25,7 @@ const RELIST_MS = 300_000;
 /** All reports are lost with their owner, and reading that is cheap. */
 const OWNER_CHECK_MS = 15_000;
 
-/** Keeps the RouteReports equal to what the leader has published (docs/internals/route-reports.md). */
+/** Keeps the RouteReports equal to what the leader has published (src/render/report/README.md). */
 export class RouteReports {
   #term: ReportTerm | undefined;
 

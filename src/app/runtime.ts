@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { Admission } from '../admission/admission.js';
-import type { ReviewRecord } from '../admission/review-record.js';
 import type { Checker, CheckLane, CheckOutcome } from '../check/checker.js';
 import { CheckerHealth } from '../check/checker-health.js';
 import { createHaproxyChecker, type HaproxyChecker } from '../check/haproxy-checker.js';
@@ -76,7 +75,6 @@ export interface RuntimeOptions {
   /** Cold renders and their checks have a timeout too, and there is no audit. */
   readonly boundsCold?: boolean;
   readonly onCheck?: (lane: CheckLane, outcome: CheckOutcome, plan?: PlannedCheck) => void;
-  readonly onReview?: (record: ReviewRecord) => void;
   readonly onReconcile?: (report: ReconcileReport) => void;
   /** The render thread was lost at this instance (`backends of ingresses shop/web`, or empty) and is replaced. */
   readonly onThreadLost?: (reason: string, instance: string) => void;
@@ -157,7 +155,6 @@ export function createRuntime(options: RuntimeOptions): Runtime {
       checker: observed,
       verdicts,
       fullCheckTimeoutMs: () => reconcileChecker?.timeoutMs,
-      onReview: options.onReview ?? (() => undefined),
       renderProblem: () => coordinator.renderProblem?.replace(STAYS, ''),
       unlisted: () => (coordinator.isStarted ? [] : (cluster.problems ?? [])),
       onInternalError: (text) => log.error({ text }, 'review failed with an internal error'),

@@ -1,5 +1,5 @@
 import { devNull } from 'node:os';
-import { type Decision, denied, unjudged } from '../admission/decision.js';
+import { type Verdict, denied, unjudged } from '../admission/verdict.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from './options.js';
 import { acceptsOf } from '../manifests/embedded-cluster.js';
@@ -25,7 +25,7 @@ import { fieldErrors, typeError } from './validate.js';
 
 export interface ChangedObject extends InputObject {
   /** The verdict for an object that the API server would reject before it calls a webhook. */
-  readonly rejection: Decision | undefined;
+  readonly rejection: Verdict | undefined;
   /** Why the webhook does not look at the object's content. */
   readonly skipped: string | undefined;
   /** Lower ranks are reviewed first, because an object would pass unchecked before its class or parent exists. */
@@ -147,7 +147,7 @@ function noObjects(path: string): UsageError {
   return new UsageError(`${path} holds no object to review; pass a file or directory with Kubernetes manifests`);
 }
 
-function validate(object: InputObject, watched: readonly TypeMeta[], options: ChangeOptions): Decision | undefined {
+function validate(object: InputObject, watched: readonly TypeMeta[], options: ChangeOptions): Verdict | undefined {
   const wrongType = typeError(object, watched);
   if (wrongType !== undefined) return (options.validate === 'strict' ? denied : unjudged)('invalid', wrongType);
   if (!watched.some((type) => isSameKind(type, object))) return undefined;

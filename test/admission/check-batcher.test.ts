@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { CheckBatcher, type CheckedJob, type CheckJob } from '../../src/admission/check-batcher.js';
-import { ReviewLine } from '../../src/admission/review-line.js';
+import { ReviewQueue } from '../../src/admission/review-queue.js';
 import { ScopePolicy } from '../../src/check/scope-policy.js';
 import { VerdictCache } from '../../src/check/verdict-cache.js';
 import type { RenderHost } from '../../src/render/host/render-host.js';
@@ -52,7 +52,7 @@ async function jobOf(name: string, spec: object, more: Partial<CheckJob> = {}): 
     plan,
     digest,
     shareable,
-    place: new ReviewLine(1).enter({ user: 'ci', namespace: 'shop', deadline: Infinity, progress: {} }),
+    entry: new ReviewQueue(1).add({ user: 'ci', namespace: 'shop', deadline: Infinity, progress: {} }),
     object: { alias: 'sites', namespace: 'shop', name },
     signal: caller.signal,
     ...more,

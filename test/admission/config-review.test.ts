@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
 import type { ReviewRecord } from '../../src/admission/review-record.js';
-import { ReviewRouter, type ReviewRouterOptions } from '../../src/admission/review-router.js';
+import { Webhook, type WebhookOptions } from '../../src/admission/webhook.js';
 import { parseCheckedObject } from '../../src/app/load.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { loadRenderConfig } from '../../src/tools/config-loader.js';
@@ -27,12 +27,12 @@ interface Answered {
   readonly status?: { readonly code: number; readonly message: string; readonly details?: Fields };
 }
 
-function openRouter(options: Partial<ReviewRouterOptions> = {}) {
+function openWebhook(options: Partial<WebhookOptions> = {}) {
   const records: ReviewRecord[] = [];
-  const router = new ReviewRouter({
+  const webhook = new Webhook({
     parse: parseCheckedObject,
     followed: { namespace: 'gate', name: 'main' },
-    judgeInUse: () => undefined,
+    admissionInUse: () => undefined,
     whyNone: () => 'it is being listed',
     onReview: (record) => records.push(record),
     ...options,
@@ -40,7 +40,7 @@ function openRouter(options: Partial<ReviewRouterOptions> = {}) {
   const post = async (body: unknown) => {
     const text = typeof body === 'string' ? body : JSON.stringify(body);
     const signal = new AbortController().signal;
-    const reply = await router.handle({ body: text, timeout: undefined, receivedAt: performance.now(), signal });
+    const reply = await webhook.handle({ body: text, timeout: undefined, receivedAt: performance.now(), signal });
     return { status: reply.status, ...(JSON.parse(reply.body) as { response: Answered }) };
   };
   const review = async (object: Fields, request: Fields = {}): Promise<Answered> => {
@@ -56,7 +56,7 @@ const changed = (spec: Fields): Fields => ({ ...OBJECT, spec: { ...OBJECT.spec, 
 
 describe('the review of a RenderConfig', () => {
   it('allows a good one without a render, and a word where nobody uses it', async () => {
-    const { review, records } = openRouter();
+    const { review, records } = openWebhook();
     expect(await review(OBJECT)).toMatchObject({ allowed: true });
     expect(records).toMatchObject([
       { object: 'renderconfigs gate/main', verdict: 'allowed', reason: 'config', executed: 0 },
@@ -69,7 +69,7 @@ describe('the review of a RenderConfig', () => {
   });
 
   it('denies a broken one with all mistakes, effect and fix', async () => {
-    const { review } = openRouter();
+    const { review } = openWebhook();
     const broken = changed({
       components: { site: { source: 'site', group: 'lines', kind: 'text', template: 'a\n<% if ( %>\n' } },
       outputs: { 'out.txt': { kind: 'text', tempalte: 'x' } },
@@ -91,13 +91,13 @@ describe('the review of a RenderConfig', () => {
 
   it('says the place of a word that a template for HAProxy has put between quotes', async () => {
     const site = { source: 'sites', group: 'lines', template: 'a\n  b "<%= item.c %>"\n' };
-    const { allowed, status } = await openRouter().review(changed({ components: { site } }));
+    const { allowed, status } = await openWebhook().review(changed({ components: { site } }));
     expect(allowed).toBe(false);
     expect(status?.message).toMatch(/site\.template, line 2, .*<%= item\.c %> is inside quotes/);
   });
 
   it('never holds up a deletion, and warns of that of the one in use', async () => {
-    const { review } = openRouter();
+    const { review } = openWebhook();
     const request = { operation: 'DELETE', object: null, oldObject: OBJECT };
     const { allowed, warnings } = await review(OBJECT, request);
     expect([allowed, warnings]).toEqual([
@@ -113,13 +113,13 @@ describe('the review of a RenderConfig', () => {
   });
 
   it('compiles a full copy of the shipped configuration', async () => {
-    const { review, records } = openRouter();
+    const { review, records } = openWebhook();
     await review(load(inlineDocument(loadRenderConfig(SHIPPED_CONFIG))) as Fields);
     expect(records).toMatchObject([{ verdict: 'allowed', reason: 'config' }]);
   });
 
   it('never takes the main thread for itself, however many are sent and however large', async () => {
-    const { review } = openRouter();
+    const { review } = openWebhook();
     const site = { source: 'sites', group: 'lines', kind: 'text', template: '<%= a %>'.repeat(30_000) };
     const large = await review(changed({ components: { site: { ...site, template: 'x'.repeat(1_600_000) } } }));
     expect(large).toMatchObject({ allowed: true, warnings: [expect.stringContaining('check its status for errors')] });
@@ -129,21 +129,17 @@ describe('the review of a RenderConfig', () => {
   });
 
   it('leaves its status, and RenderConfigs of another group, to others', async () => {
-    const judged: string[] = [];
-    const judge = {
-      review: () => Promise.resolve({ status: 200, body: `{"response":{"allowed":${judged.push('x') > 0}}}` }),
-    };
-    const { review } = openRouter({ judgeInUse: () => judge });
+    const { review, records } = openWebhook();
     await review(OBJECT, { subResource: 'status' });
     await review(OBJECT, { kind: { group: 'example.org', version: 'v1', kind: 'RenderConfig' } });
     await review(OBJECT);
-    expect(judged).toHaveLength(2);
+    expect(records.map(({ reason }) => reason)).toEqual(['no-config', 'no-config', 'config']);
   });
 });
 
 describe('a review without a configuration', () => {
   it('is not judged, and says why and when to come again', async () => {
-    const { review, records } = openRouter();
+    const { review, records } = openWebhook();
     const { allowed, status } = await review(
       { metadata: { name: 'web' } },
       { kind: { group: 'example.org', kind: 'Site' } },
@@ -154,13 +150,13 @@ describe('a review without a configuration', () => {
   });
 
   it('has a defined answer where it is malformed', async () => {
-    const { post } = openRouter();
+    const { post } = openWebhook();
     expect(await post('{')).toMatchObject({ status: 400, response: { allowed: false } });
   });
 });
 
 it("names this install's registration as the emergency bypass", async () => {
-  const { review } = openRouter({ registration: 'rendergate-second' });
+  const { review } = openWebhook({ registration: 'rendergate-second' });
   const { status } = await review(
     { metadata: { name: 'web' } },
     { kind: { group: '', version: 'v1', kind: 'Service' } },

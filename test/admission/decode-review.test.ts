@@ -30,7 +30,6 @@ describe('the body of a review', () => {
     expect(decodeReview(reviewText({ ...REQUEST, userInfo: { username: 'jane' }, future: [1] }))).toEqual({
       kind: 'request',
       request: {
-        apiVersion: API_VERSION,
         uid: 'u-1',
         group: 'networking.k8s.io',
         kind: 'Ingress',

@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
-import { answerReview } from '../../src/admission/answer.js';
+import { answerBody } from '../../src/admission/answer.js';
 import { warningLines } from '../../src/admission/messages.js';
 
 /** kubectl prints each text once. */
 function printed(warnings: readonly string[]): readonly string[] {
-  const decision = { kind: 'allowed', reason: 'passed' } as const;
-  const body = answerReview('admission.k8s.io/v1', 'uid', { decision, warnings });
+  const verdict = { kind: 'allowed', reason: 'passed' } as const;
+  const body = answerBody('uid', { verdict, warnings });
   return [...new Set((JSON.parse(body) as { response: { warnings: string[] } }).response.warnings)];
 }
 

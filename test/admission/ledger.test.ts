@@ -10,11 +10,9 @@ function admitted(name: string, more: Partial<ReviewedChange> & { size?: number 
   const { size = 0, ...rest } = more;
   return {
     change: site(name, { line: 'x'.repeat(size) }, rest.objectUid === undefined ? {} : { uid: rest.objectUid }),
-    operation: 'CREATE',
     label: `sites shop/${name}`,
     title: `shop/${name}`,
     objectUid: '',
-    dying: false,
     dryRun: false,
     ...rest,
   };
@@ -132,7 +130,7 @@ describe('without any news', () => {
     ledger.add(admitted('one', { objectUid: 'u-1' }));
     jest.advanceTimersByTime(4_000);
     const deletion = gone('sites', 'shop', 'one');
-    ledger.add(admitted('one', { objectUid: 'u-1', operation: 'DELETE', change: deletion }));
+    ledger.add(admitted('one', { objectUid: 'u-1', exemption: 'deletion', change: deletion }));
     jest.advanceTimersByTime(2_000);
     expect([...ground.entries.values()]).toEqual([deletion]);
   });

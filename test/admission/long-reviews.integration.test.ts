@@ -109,11 +109,11 @@ describe('a render that takes longer than the deadline and admission.renderTimeo
       const review = (more) =>
         host.review({ ...body, expiresAt: never, ...more }, new AbortController().signal, handles);
       const { session } = (await review()).render;
-      const takeTurn = () => review({ session, continues: true, turnEndsAt: never });
+      const takeTurn = () => review({ session, continues: true, runsUntil: never });
 
       const interrupted = takeTurn();
       await host.request('status', null);
-      host.tell('endTurn', null);
+      host.tell('preempt', null);
       expect((await interrupted).render).toEqual({ kind: 'paused', session });
       expect((await takeTurn()).render).toMatchObject({ kind: 'rendered', executed: READERS + 1 });
     });

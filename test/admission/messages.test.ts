@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { unjudged, withoutWork } from '../../src/admission/decision.js';
+import { complete } from '../../src/admission/answer.js';
+import { unjudged, withoutWork } from '../../src/admission/verdict.js';
 import {
   coldMessage,
   denyMessage,
   quarantineWarning,
   unjudgedMessage,
-  withBypass,
   warningLine,
   warningLines,
 } from '../../src/admission/messages.js';
@@ -17,11 +17,9 @@ import { site } from '../support/render-config.js';
 
 const REVIEWED: ReviewedChange = {
   change: site('web', {}),
-  operation: 'CREATE',
   label: 'sites shop/web',
   title: 'shop/web',
   objectUid: '',
-  dying: false,
   dryRun: false,
 };
 
@@ -173,7 +171,7 @@ describe('what could not be judged', () => {
     instance: 'site of sites shop/web',
   } as const;
 
-  const answered = (text: string) => withBypass(withoutWork(unjudged('any', text))).decision.message;
+  const answered = (text: string) => complete({}, withoutWork(unjudged('any', text))).verdict.message;
 
   it('during the first render says how far it is and when it may end', () => {
     const message = answered(coldMessage(progress, 4_000));

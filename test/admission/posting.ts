@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 
+import { Webhook } from '../../src/admission/webhook.js';
+import { parseCheckedObject } from '../../src/app/load.js';
 import { siteObject } from '../support/render-config.js';
 import type { World } from '../support/runtime-world.js';
 
@@ -50,10 +52,17 @@ export async function postRequest(world: World, request: Fields, posting: Postin
   const uid = randomUUID();
   const userInfo = { username: posting.user ?? '' };
   const review = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request: { uid, userInfo, ...request } };
-  const { status, body } = await world.runtime.admission.handle({
+  const webhook = new Webhook({
+    parse: parseCheckedObject,
+    followed: undefined,
+    whyNone: () => '',
+    admissionInUse: () => world.runtime.admission,
+    failsOpen: () => posting.failsOpen === true,
+    onReview: (record) => world.records.push(record),
+  });
+  const { status, body } = await webhook.handle({
     body: JSON.stringify(review),
     timeout: posting.timeout,
-    failsOpen: posting.failsOpen === true,
     receivedAt: performance.now(),
     signal: posting.signal ?? new AbortController().signal,
   });

@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
-import { answerReview } from '../../src/admission/answer.js';
-import { type Decision, denied, unjudged, withoutWork } from '../../src/admission/decision.js';
-import type { RejectionStatus } from '../../src/admission/rejection-status.js';
+import { answerBody } from '../../src/admission/answer.js';
+import { type Verdict, denied, unjudged, withoutWork } from '../../src/admission/verdict.js';
+import type { RejectionStatus } from '../../src/admission/answer.js';
 import { toJson } from '../../src/tools/review/output.js';
 
-function sent(decision: Decision): RejectionStatus {
-  const body = answerReview('admission.k8s.io/v1', 'uid', withoutWork(decision));
+function sent(verdict: Verdict): RejectionStatus {
+  const body = answerBody('uid', withoutWork(verdict));
   return (JSON.parse(body) as { response: { status: RejectionStatus } }).response.status;
 }
 

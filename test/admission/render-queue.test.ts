@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { setImmediate } from 'node:timers/promises';
 import { RenderQueue } from '../../src/admission/render-queue.js';
-import { ReviewProgress } from '../../src/admission/review-progress.js';
+import { ReviewProgress } from '../../src/admission/review-queue.js';
 
 /** A queue whose render thread replies only when the test says so. */
 function openQueue() {
@@ -15,9 +15,9 @@ function openQueue() {
 
   async function startReview(user) {
     const deadline = performance.now() + 60_000;
-    const place = { user, namespace: user, deadline, progress: new ReviewProgress(), beginWait: () => jest.fn() };
+    const entry = { user, namespace: user, deadline, progress: new ReviewProgress(), beginWait: () => jest.fn() };
     const { signal } = new AbortController();
-    void queue.render({ user, deadline, place, signal, reviewed: { change: { name: user } } });
+    void queue.render({ user, deadline, entry, signal, reviewed: { change: { name: user } } });
     await setImmediate();
   }
 
@@ -30,16 +30,16 @@ function openQueue() {
   return { startReview, reply, tell: host.tell, running: () => requests.at(-1).body };
 }
 
-describe('the turn of a render that has paused', () => {
+describe('the job of a render that has paused', () => {
   it('lasts for many slices, and ends when another review arrives', async () => {
     const { startReview, reply, tell, running } = openQueue();
     await startReview('operator');
     await reply('paused');
-    expect(running()).toMatchObject({ continues: true, turnEndsAt: expect.any(Number) });
+    expect(running()).toMatchObject({ continues: true, runsUntil: expect.any(Number) });
     expect(tell).not.toHaveBeenCalled();
 
     await startReview('developer');
-    expect(tell.mock.calls).toEqual([['endTurn', null]]);
+    expect(tell.mock.calls).toEqual([['preempt', null]]);
     await reply('paused');
     expect(running().change.name).toBe('developer');
   });
@@ -49,7 +49,7 @@ describe('the turn of a render that has paused', () => {
     const users = ['first', 'second', 'third'];
     for (const user of users) await startReview(user);
     while (!running().continues) await reply('paused');
-    expect(running()).not.toHaveProperty('turnEndsAt');
+    expect(running()).not.toHaveProperty('runsUntil');
   });
 
   it('needs no message once the render has ended', async () => {

@@ -45,11 +45,9 @@ describe('what a request asks for', () => {
         name: 'web',
         text: JSON.stringify(siteObject('web', { line: 'one' })),
       },
-      operation: 'CREATE',
       label: 'sites shop/web',
       title: 'shop/web',
       objectUid: '',
-      dying: false,
       dryRun: false,
     });
   });
@@ -90,25 +88,25 @@ describe('what a request asks for', () => {
     const scope = (more: Partial<AdmissionRequest>): string => {
       const asked = scopeOf(request(more), renderConfig({ watchedResources }));
       if (asked.kind !== 'change') return asked.kind;
-      return `${asked.change.operation} ${asked.change.change.text === undefined ? 'gone' : 'there'}`;
+      return `${asked.change.exemption ?? 'write'} ${asked.change.change.text === undefined ? 'gone' : 'there'}`;
     };
     const inside = siteObject('web', {}, { labels: { edge: '' } });
     const outside = siteObject('web', {});
 
     it.each([
-      ['CREATE', undefined, inside, 'CREATE there'],
+      ['CREATE', undefined, inside, 'write there'],
       ['CREATE', undefined, outside, 'outside'],
-      ['UPDATE', inside, inside, 'UPDATE there'],
-      ['UPDATE', outside, inside, 'UPDATE there'],
-      ['UPDATE', inside, outside, 'DELETE gone'],
+      ['UPDATE', inside, inside, 'write there'],
+      ['UPDATE', outside, inside, 'write there'],
+      ['UPDATE', inside, outside, 'deletion gone'],
       ['UPDATE', outside, outside, 'outside'],
-      ['DELETE', inside, undefined, 'DELETE gone'],
+      ['DELETE', inside, undefined, 'deletion gone'],
       ['DELETE', outside, undefined, 'outside'],
-      ['DELETE', undefined, undefined, 'DELETE gone'],
+      ['DELETE', undefined, undefined, 'deletion gone'],
     ])('%s of %j to %j is %s', (operation, oldObject, object, expected) => {
       expect(scope({ operation, oldObject, object })).toBe(expected);
       expect(scope({ operation, oldObject, object, namespace: 'blog' })).toBe(
-        oldObject === undefined && object === undefined ? 'DELETE gone' : 'outside',
+        oldObject === undefined && object === undefined ? 'deletion gone' : 'outside',
       );
     });
   });
@@ -177,9 +175,9 @@ describe('what a request asks for', () => {
     const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['x/y'], annotations: { a: 'b' } };
     const oldObject = siteObject('web', { line: 'one' }, metadata);
     const object = siteObject('web', { line: 'one' }, { ...metadata, ...changed });
-    expect(changeOf({ operation: 'UPDATE', oldObject, object }).dying).toBe(dying);
-    expect(changeOf({ operation: 'UPDATE', oldObject, object: { ...object, spec: {} } }).dying).toBe(false);
-    expect(changeOf({ operation: 'UPDATE', object }).dying).toBe(false);
+    expect(changeOf({ operation: 'UPDATE', oldObject, object }).exemption).toBe(dying ? 'dying' : undefined);
+    expect(changeOf({ operation: 'UPDATE', oldObject, object: { ...object, spec: {} } }).exemption).toBeUndefined();
+    expect(changeOf({ operation: 'UPDATE', object }).exemption).toBeUndefined();
   });
 
   it.each([null, 'text', [], 7])('survives metadata that are %j', (metadata) => {

@@ -96,9 +96,9 @@ describe('a pause that outlasts the timeout', () => {
     await untilTimedOut(async (name) => {
       review.mockClear();
       const change = site(name, { line: name });
-      const judgement = engine.judge({ change, operation: 'CREATE', label: name, title: name, dryRun: true });
-      await pauseDuring(judgement, engine.host, name, 1.4);
-      expect((await judgement).decision).toMatchObject({ kind: 'allowed', reason: 'passed' });
+      const result = engine.judge({ change, label: name, title: name, dryRun: true });
+      await pauseDuring(result, engine.host, name, 1.4);
+      expect((await result).verdict).toMatchObject({ kind: 'allowed', reason: 'passed' });
       return review.mock.calls.length > 1;
     });
     // Like the check of a retry, it gets the longer timeout.

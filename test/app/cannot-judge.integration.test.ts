@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
-import { ReviewRouter } from '../../src/admission/review-router.js';
+import { Webhook } from '../../src/admission/webhook.js';
 import { parseCheckedObject } from '../../src/app/load.js';
 import { readyChecks } from '../../src/app/ready-checks.js';
 import { createRuntime, type Runtime } from '../../src/app/runtime.js';
@@ -41,10 +41,10 @@ function start(checker: ScriptedChecker, parts: ConfigParts = {}): Runtime {
 /** The Site named `ignored` stands for a request under `failurePolicy: Ignore`. */
 async function review(name: string, operation = 'CREATE', timeout = '30s', line = name): Promise<Response> {
   const { admission } = runtime ?? {};
-  const router = new ReviewRouter({
+  const webhook = new Webhook({
     parse: parseCheckedObject,
     followed: undefined,
-    judgeInUse: () => admission && { review: (call, decoded) => admission.handle(call, decoded) },
+    admissionInUse: () => admission,
     whyNone: () => 'it is invalid',
     failsOpen: (request) => request.name === 'ignored',
     onReview: () => undefined,
@@ -54,7 +54,7 @@ async function review(name: string, operation = 'CREATE', timeout = '30s', line 
   const request = { uid: 'u', kind, namespace: 'shop', name, operation, ...objects };
   const body = JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request });
   const { signal } = new AbortController();
-  const reply = await router.handle({ body, timeout, receivedAt: performance.now(), signal });
+  const reply = await webhook.handle({ body, timeout, receivedAt: performance.now(), signal });
   return (JSON.parse(reply.body) as { response: Response }).response;
 }
 

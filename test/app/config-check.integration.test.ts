@@ -5,8 +5,8 @@ import pino from 'pino';
 import { packArchive } from '../../src/config/code/archive.js';
 import { reviewConfig, reviewMounted } from '../../src/admission/config-review.js';
 import type { AdmissionRequest } from '../../src/admission/decode-review.js';
-import type { Judgement } from '../../src/admission/decision.js';
-import { ReviewRouter } from '../../src/admission/review-router.js';
+import type { ReviewResult } from '../../src/admission/verdict.js';
+import { Webhook } from '../../src/admission/webhook.js';
 import { configCheck } from '../../src/app/config-check.js';
 import { parseCheckedObject } from '../../src/app/load.js';
 import { mountedConfig } from '../../src/app/mounted-config.js';
@@ -27,7 +27,7 @@ const document = (spec: object, annotations = {}): Record<string, unknown> => ({
   spec: { extends: 'shipped', ...spec },
 });
 
-async function review(kind: string, object: object, oldObject?: object): Promise<Judgement> {
+async function review(kind: string, object: object, oldObject?: object): Promise<ReviewResult> {
   const request = { kind, namespace: 'gate', name: 'main', operation: 'UPDATE', object, oldObject } as AdmissionRequest;
   const options = {
     parse: parseCheckedObject,
@@ -39,9 +39,9 @@ async function review(kind: string, object: object, oldObject?: object): Promise
   return (kind === 'ConfigMap' ? reviewMounted : reviewConfig)(request, options, call);
 }
 
-const deniedWith = (text: string) => ({ decision: { kind: 'denied', message: expect.stringContaining(text) } });
+const deniedWith = (text: string) => ({ verdict: { kind: 'denied', message: expect.stringContaining(text) } });
 const allowedWith = (...texts: string[]) => ({
-  decision: { kind: 'allowed' },
+  verdict: { kind: 'allowed' },
   warnings: texts.map((text) => expect.stringContaining(text)),
 });
 
@@ -57,8 +57,8 @@ describe('the review of a RenderConfig runs the checker', () => {
 
   it('but never the command that the object names', async () => {
     const marker = join(scratch.path, 'ran');
-    const judgement = await review('RenderConfig', document({ check: { command: ['touch', marker] } }));
-    expect(judgement).toMatchObject(allowedWith('it changes check.command'));
+    const reviewResult = await review('RenderConfig', document({ check: { command: ['touch', marker] } }));
+    expect(reviewResult).toMatchObject(allowedWith('it changes check.command'));
     expect(existsSync(marker)).toBe(false);
   });
 
@@ -71,12 +71,12 @@ describe('the review of a RenderConfig runs the checker', () => {
 
 describe('a busy server, whose webhook fails open,', () => {
   function openServer() {
-    const router = new ReviewRouter({
+    const webhook = new Webhook({
       parse: parseCheckedObject,
       followed: { namespace: 'gate', name: 'main' },
       check: configCheck({ inUse: () => undefined, trustsCallers: false, log: pino({ level: 'silent' }) }),
       failsOpen: () => true,
-      judgeInUse: () => undefined,
+      admissionInUse: () => undefined,
       whyNone: () => '',
       onReview: () => undefined,
     });
@@ -85,7 +85,7 @@ describe('a busy server, whose webhook fails open,', () => {
       const request = { uid: 'u', kind, namespace: 'gate', name: 'main', operation: 'UPDATE', object };
       const body = JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request });
       const receivedAt = performance.now() - waitedMs;
-      const reply = await router.handle({ body, timeout: '30s', receivedAt, signal: new AbortController().signal });
+      const reply = await webhook.handle({ body, timeout: '30s', receivedAt, signal: new AbortController().signal });
       return JSON.parse(reply.body).response;
     };
   }

@@ -66,7 +66,7 @@ export async function openReplica(objects: readonly ObjectChange[] = []): Promis
     get isCheckWaiting() {
       return isCheckWaiting;
     },
-    deliver: (...changes) => admission.shown(changes, coordinator.change(changes)),
+    deliver: (...changes) => admission.ledger.shown(changes, coordinator.change(changes)),
     stall: (how) => {
       let end = (): void => undefined;
       const ended = new Promise<void>((resolve) => (end = resolve));

@@ -33,8 +33,8 @@ export const BACKLOG_MUTANTS: readonly Mutant[] = [
   },
   {
     what: 'backlog: a delivered change that the checker refuses is blamed on the review',
-    file: 'admission/backlog-review.js',
-    find: "=== 'passed' ? judgement : undefined",
-    replace: '? judgement : judgement',
+    file: 'admission/webhook.js',
+    find: '? result : undefined',
+    replace: '? result : result',
   },
 ];

@@ -41,7 +41,7 @@ function sourcesOf(part: 'controller' | 'engine'): string[] {
 /** The webhook, and the offline commands that use its verdicts. */
 function verdictSource(): string {
   return sourcesOf('engine')
-    .filter((source) => source.includes("/decision.js'"))
+    .filter((source) => source.includes("/verdict.js'"))
     .join('\n');
 }
 

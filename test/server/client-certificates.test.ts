@@ -3,7 +3,7 @@ import { Agent } from 'node:https';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { clientCheck } from '../../src/app/startup/open-clients.js';
+import { clientCheck } from '../../src/app/startup/start-listening.js';
 import { type ClientCheck, loadClientCa, watchClientCa } from '../../src/server/client-certificates.js';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import {

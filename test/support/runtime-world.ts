@@ -87,7 +87,6 @@ export function openWorld(options: WorldOptions): World {
     credentials: options.credentials,
     urlBounds: options.urlBounds,
     log: logger,
-    onReview: (record) => records.push(record),
     onReconcile: (report) => reports.push(report),
   });
   return {
@@ -101,7 +100,7 @@ export function openWorld(options: WorldOptions): World {
     },
     store: async (...changes) => {
       cluster.apply(changes);
-      runtime.admission.shown(changes, runtime.coordinator.change(changes));
+      runtime.admission.ledger.shown(changes, runtime.coordinator.change(changes));
       await runtime.coordinator.settled();
     },
     close: () => runtime.close(),

@@ -1,5 +1,3 @@
-import type { ReviewHttpCall } from '../../admission/admission.js';
-import type { DecodedReview } from '../../admission/decode-review.js';
 import type { Cluster, ClusterSink } from '../../cluster/cluster.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { EndpointIndex } from '../../dataplane/stream/endpoint-table.js';
@@ -28,10 +26,8 @@ export interface IterationOptions extends RuntimeOptions {
  * iteration, so a new one can be tried while the old one serves.
  */
 export class Iteration {
-  #activeReviews = 0;
   #isSynced = false;
   readonly #stopping = new AbortController();
-  #onIdle: () => void = () => undefined;
   /** Another iteration is in use, and answers the reviews. */
   isOnTrial = false;
   /** Set by the code that waits for the first render. */
@@ -101,7 +97,7 @@ export class Iteration {
       },
       changed: (changes) => {
         for (const observer of observers) observer?.changed(changes);
-        dispatch(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes)));
+        dispatch(({ admission, coordinator }) => admission.ledger.shown(changes, coordinator.change(changes)));
         endpoints?.changed(changes);
       },
     };
@@ -157,17 +153,6 @@ export class Iteration {
     this.quarantine?.activate();
   }
 
-  /** A review may finish after the iteration was replaced. */
-  async review(call: ReviewHttpCall, decoded?: DecodedReview): Promise<{ status: number; body: string }> {
-    this.#activeReviews++;
-    try {
-      return await this.runtime.admission.handle(call, decoded);
-    } finally {
-      this.#activeReviews--;
-      if (this.#activeReviews === 0) this.#onIdle();
-    }
-  }
-
   /** Publishes and writes to the cluster until the term ends or the iteration stops. */
   lead(term: AbortSignal): void {
     const signal = AbortSignal.any([term, this.#stopping.signal]);
@@ -184,7 +169,7 @@ export class Iteration {
 
   /** Closes after the reviews in progress. The caller must send no new ones. */
   async retire(): Promise<void> {
-    if (this.#activeReviews > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
+    await this.runtime.admission.answered();
     await this.close();
   }
 

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import { ApplyCache } from '../../cluster/apply/apply-cache.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { inNamespace } from '../../config/resources/controller-resources.js';
 import { EmbeddedCluster } from '../../manifests/embedded-cluster.js';
@@ -12,10 +13,9 @@ import type { LoadedFile } from '../accepted/config-source.js';
 import type { FollowedConfig, FollowOptions } from '../iterations/followed-config.js';
 import { FollowedConfigMap } from '../iterations/followed-config-map.js';
 import { type FirstFile, FollowedFile } from '../iterations/followed-file.js';
-import { Iteration } from '../iterations/iteration.js';
+import { Iteration, type IterationOptions } from '../iterations/iteration.js';
 import type { OpenedCluster } from './open-cluster.js';
 import { ownNamespace } from '../../util/own-namespace.js';
-import { resourceApplier } from './open-applier.js';
 import type { RouteReports } from '../route-reports.js';
 import type { RuntimeOptions } from '../runtime.js';
 import { packageVersion } from '../../util/package-root.js';
@@ -150,4 +150,24 @@ export function followedName({
   namespace,
 }: Omit<ConfigFlags, 'config'>): { readonly namespace: string; readonly name: string } | undefined {
   return renderConfig === undefined ? undefined : { namespace: ownNamespace(namespace), name: renderConfig };
+}
+
+/**
+ * Rendered resources are applied if there is a cluster and the configuration names their kinds. Kinds without an output
+ * still need the applier, to prune earlier resources. Without a cluster, resources are published as files.
+ */
+async function resourceApplier(
+  { apply, watchedResources }: RenderConfig,
+  options: { readonly namespace?: string },
+  client: ApiClient | undefined,
+  log: Logger,
+  absent: () => readonly string[],
+): Promise<Pick<IterationOptions, 'applier' | 'applyCache'>> {
+  if (client === undefined || apply.kinds.length === 0) return {};
+  const { ResourceApplier } = await import('../../cluster/apply/resource-applier.js');
+  const namespace = ownNamespace(options.namespace);
+  const { conflicts, kinds } = apply;
+  const cache = new ApplyCache({ apply, watchedResources });
+  const applier = new ResourceApplier({ client, namespace, conflicts, kinds, absent, cache, log });
+  return { applier, applyCache: cache };
 }

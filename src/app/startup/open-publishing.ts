@@ -1,5 +1,8 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
+import { directoryStore } from '../../dataplane/fallback/directory-store.js';
+import { Fallback } from '../../dataplane/fallback/fallback.js';
+import { ownNamespace } from '../../util/own-namespace.js';
 import { UsageError } from '../../util/usage-error.js';
 import { openReloader } from './open-reloader.js';
 import type { PublishFlags, Publishing, PublishObservers } from './publishing-options.js';
@@ -29,4 +32,15 @@ export async function openPublishing(
   const { openClusterPublishing } = await import('./open-cluster-publishing.js');
   const publishing = await openClusterPublishing({ ...flags, publishSecret }, client, log, observers);
   return { ...publishing, reloader: publishing.reloader ?? reloader };
+}
+
+/** Keeps the last fully checked output wherever the newest one is published. */
+export async function openFallback(flags: PublishFlags, client: ApiClient | undefined, log: Logger): Promise<Fallback> {
+  const stores = flags.secretOnly === true ? [] : [directoryStore(flags.output, log)];
+  if (flags.publishSecret !== undefined && client !== undefined) {
+    const { secretStore } = await import('../../dataplane/fallback/secret-store.js');
+    const { namespace = ownNamespace(flags.namespace), name: secret } = flags.publishSecret;
+    stores.push(secretStore({ client, namespace, secret, log }));
+  }
+  return new Fallback(stores, log);
 }

@@ -64,7 +64,7 @@ export type ReconcileReply =
       readonly message: string;
       /**
        * Set if another render may get further, because an object was quarantined or the timeout was raised. `later`:
-       * reviews should get a turn first.
+       * reviews should run first.
        */
       readonly again?: 'now' | 'later' | undefined;
     };
@@ -225,7 +225,7 @@ export interface ThreadApi
   /** Answers to needs, and updates of URL contents. */
   supply: [{ readonly answers: readonly Answer[] }, null];
   /** Another review is waiting, so a long one has to reply at its next pause. */
-  endTurn: [null, null];
+  preempt: [null, null];
   /** Drops this suspended review, or else the suspended reconcile render. */
   abandon: [{ readonly review?: number }, null];
   /**
@@ -249,8 +249,8 @@ export interface ThreadApi
       /** The session of a render of this change that has paused before. It is rebased, unless the request `continues` it. */
       readonly session?: number | undefined;
       readonly continues?: boolean;
-      /** Until this time or an `endTurn`, a continued render does not reply when it pauses. It goes on after the waiting requests. */
-      readonly turnEndsAt?: number;
+      /** Until this time or a `preempt`, a continued render does not reply when it pauses. It goes on after the waiting requests. */
+      readonly runsUntil?: number;
       readonly expiresAt: number;
       /** The suspended review to continue. If it is unknown, the review starts again. */
       readonly resumes?: number;
@@ -338,7 +338,7 @@ export interface AdmittedRenders {
 export type RequestName = keyof ThreadApi;
 
 /** Requests that need no reply. */
-export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon' | 'backlogAccepted' | 'endTurn';
+export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon' | 'backlogAccepted' | 'preempt';
 
 export interface RequestMessage {
   /** Undefined for a notification. */

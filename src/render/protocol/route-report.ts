@@ -1,4 +1,4 @@
-// What an install serves for a namespace (docs/internals/route-reports.md). A later release may only add fields.
+// What an install serves for a namespace (src/render/report/README.md). A later release may only add fields.
 import type { WatchedResource } from '../../config/render-config.js';
 import type { AccessRule, Match, NamedObject } from './traffic.js';
 

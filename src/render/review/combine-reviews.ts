@@ -39,7 +39,7 @@ const MAX_ATTEMPTS = 3;
 
 /**
  * Renders the changes of several reviews together, so that one check gives each the verdict that it would get alone
- * (docs/internals/scoped-checks.md#shared-checks).
+ * (src/render/scope/README.md#shared-checks).
  */
 export function combineReviews(
   renderer: Renderer,

@@ -7,7 +7,7 @@ interface Instant {
   readonly cpuMs: number;
 }
 
-/** Pauses a review's render when it has used the CPU time of its turn, and measures the instance that is running. */
+/** Pauses a review's render when it has used the CPU time of its slice, and measures the instance that is running. */
 export class TimeSlice implements Pacer {
   /** The wall time of the slices that have ended in a pause. */
   spentMs = 0;
@@ -33,7 +33,7 @@ export class TimeSlice implements Pacer {
   }
 
   /**
-   * Undefined if the work has to go on in the next turn. It gets a slice of its own, so that a slow output template before it
+   * Undefined if the work has to go on in the next job. It gets a slice of its own, so that a slow output template before it
    * does not make every review a long one.
    */
   run<T extends object>(work: Pausable<T>): T | undefined {

@@ -87,11 +87,11 @@ export class RequestLoop {
   /** If each slice needed a request of its own, a long review would spend most of its time waiting for a busy main thread. */
   #keepsTurn({ name, body }: RequestMessage, reply: unknown): boolean {
     if (name !== 'review') return false;
-    const { session, turnEndsAt = 0 } = body as ThreadApi['review'][0];
+    const { session, runsUntil = 0 } = body as ThreadApi['review'][0];
     const { render } = reply as ReviewReply;
-    if (render.kind !== 'paused' || render.session !== session || Date.now() >= turnEndsAt) return false;
+    if (render.kind !== 'paused' || render.session !== session || Date.now() >= runsUntil) return false;
     while (this.#poll());
-    return !this.#inbox.some((waiting) => waiting.name === 'endTurn');
+    return !this.#inbox.some((waiting) => waiting.name === 'preempt');
   }
 
   /** Moves one message to the inbox, if there is one. */

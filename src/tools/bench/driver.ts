@@ -1,4 +1,4 @@
-import type { Judgement } from '../../admission/decision.js';
+import type { ReviewResult } from '../../admission/verdict.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { singleLine } from '../../input/summary.js';
 import type { OfflineCluster } from '../../manifests/offline-cluster.js';
@@ -61,17 +61,17 @@ export class Driver {
   }
 
   /** Reviews the creation of an object. The verdict cache is empty, so the checker runs every time. */
-  review(change: ObjectChange): Promise<Judgement & Sample> {
+  review(change: ObjectChange): Promise<ReviewResult & Sample> {
     const { alias, namespace, name } = change;
     const label = objectLabel(alias, namespace, name);
     const title = namespace === '' ? name : `${namespace}/${name}`;
     return this.engine.host.withRenders(async (handles) => {
       const started = performance.now();
-      const judgement = await this.engine.judge(
-        { change, label, title, operation: 'CREATE', objectUid: '', dying: false, dryRun: true },
+      const reviewResult = await this.engine.judge(
+        { change, label, title, objectUid: '', dryRun: true },
         { handles, budgetMs: CHECK_TIMEOUT_MS, isolated: true },
       );
-      return { ...judgement, ms: performance.now() - started };
+      return { ...reviewResult, ms: performance.now() - started };
     });
   }
 }

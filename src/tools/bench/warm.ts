@@ -59,9 +59,9 @@ async function pickObjects(driver: Driver, { objects, runs }: WarmPlan): Promise
 }
 
 async function sampleReview(driver: Driver, object: ObjectChange, samples: WarmSamples): Promise<void> {
-  const { decision, plan, phasesMs, ms, executed } = await driver.review(object);
-  if (decision.kind !== 'allowed') {
-    samples.notes.add(`A review was ${decision.kind} and is not counted: ${decision.message.split('\n')[0]}`);
+  const { verdict, plan, phasesMs, ms, executed } = await driver.review(object);
+  if (verdict.kind !== 'allowed') {
+    samples.notes.add(`A review was ${verdict.kind} and is not counted: ${verdict.message.split('\n')[0]}`);
     return;
   }
   samples.review.push({ ms, executed });

@@ -165,7 +165,7 @@ async function store(service: Service, change: DemoChange): Promise<void> {
   const text = change.operation === 'DELETE' ? undefined : change.text;
   const stored = [{ alias, namespace: change.namespace, name: change.name, text }];
   const { admission, coordinator } = service.runtime;
-  admission.shown(stored, coordinator.change(stored));
+  admission.ledger.shown(stored, coordinator.change(stored));
   await coordinator.settled();
 }
 

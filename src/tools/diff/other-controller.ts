@@ -1,6 +1,6 @@
 // Compares the trees of a cluster that rendergate does not serve. Nothing is reviewed, and HAProxy checks nothing.
 import { isDeepStrictEqual } from 'node:util';
-import { withoutWork } from '../../admission/decision.js';
+import { withoutWork } from '../../admission/verdict.js';
 import type { Checker } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { valueAt } from '../../config/schema/schema-issues.js';

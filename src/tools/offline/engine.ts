@@ -1,7 +1,8 @@
 import pino from 'pino';
 import { KEPT_MS } from '../../admission/continued-reviews.js';
-import type { Judgement } from '../../admission/decision.js';
+import type { ReviewResult } from '../../admission/verdict.js';
 import type { ReviewedChange } from '../../admission/reviewed-change.js';
+import { judgeOffline } from '../../admission/webhook.js';
 import { createRuntime, openChecker, type Runtime, type RuntimeOptions } from '../../app/runtime.js';
 import type { CheckOutcome } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
@@ -118,7 +119,7 @@ export class Engine {
   store(changes: readonly ObjectChange[]): Promise<void> {
     const { admission, coordinator } = this.runtime;
     this.cluster.apply(changes);
-    admission.shown(changes, coordinator.change(changes));
+    admission.ledger.shown(changes, coordinator.change(changes));
     return coordinator.settled();
   }
 
@@ -180,13 +181,13 @@ export class Engine {
   }
 
   /** Reviews a change against the accepted root, as the webhook does. Nobody retries here, so it also gets the time of the retries. */
-  judge(change: ReviewedChange, options: JudgeOptions = {}): Promise<Judgement> {
+  judge(change: ReviewedChange, options: JudgeOptions = {}): Promise<ReviewResult> {
     const { handles = this.#kept, budgetMs = this.config.admission.budgetMs, isolated = false } = options;
     const admission = isolated ? this.runtime.isolatedAdmission() : this.runtime.admission;
     const receivedAt = performance.now();
     // Offline, no later render would bring a root, so there is nothing to wait for.
     const deadline = receivedAt + (this.host.rooted ? budgetMs + KEPT_MS : 0);
-    return admission.judge(change, { receivedAt, deadline, handles, signal: this.#closing.signal });
+    return judgeOffline(admission, change, { receivedAt, deadline, handles, signal: this.#closing.signal });
   }
 
   /** Renders a change on the accepted root without checking it. */

@@ -1,5 +1,5 @@
 import { EXTRA_CLASS_ENTRY_POINT } from '../../config/shipped-contract.js';
-import type { Judgement } from '../../admission/decision.js';
+import type { ReviewResult } from '../../admission/verdict.js';
 import { singleLine, titleOf } from '../../input/summary.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
@@ -37,11 +37,11 @@ export interface RowOptions {
 
 /** Undefined unless the change is allowed and was rendered. Call it before the change is stored. */
 export async function impactOf(
-  { decision, render }: Judgement,
+  { verdict, render }: ReviewResult,
   { host }: Engine,
   limit = REVIEW_LIMIT,
 ): Promise<ImpactReport | undefined> {
-  if (decision.kind !== 'allowed' || render === undefined) return undefined;
+  if (verdict.kind !== 'allowed' || render === undefined) return undefined;
   return host.request('reviewImpact', { render, limit });
 }
 

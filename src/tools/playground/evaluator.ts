@@ -80,7 +80,7 @@ export class Evaluator {
 
   async exportTest(workspace: Workspace): Promise<ExportedTest> {
     const { baseline, review, diagnostics } = await this.#stateOf(workspace);
-    const isDenied = review?.judgement.decision.kind === 'denied';
+    const isDenied = review?.reviewResult.verdict.kind === 'denied';
     if (baseline === undefined || hasErrors(baseline.diagnostics) || (hasErrors(diagnostics) && !isDenied))
       throw new UsageError('correct the errors before you export a test');
     const edited = Object.keys(workspace.files).filter((name) => workspace.files[name] !== this.options.files[name]);
@@ -93,9 +93,9 @@ export class Evaluator {
   }
 
   #describe({ config, files }: Baseline, review: Review): Pick<Evaluation, 'verdict' | 'impact' | 'reload' | 'work'> {
-    const { rendered, judgement } = review;
+    const { rendered, reviewResult } = review;
     const verdict = kubectlVerdict(review, config.admission);
-    const isAllowed = judgement.decision.kind === 'allowed';
+    const isAllowed = reviewResult.verdict.kind === 'allowed';
     if (rendered === undefined) return isAllowed ? { verdict } : { verdict, reload: NOT_ADMITTED };
     const reload = isAllowed ? reloadOf(files, rendered.files, config, this.options.haproxyVersion) : NOT_ADMITTED;
     // Another program's configuration need not carry traffic.

@@ -30,15 +30,15 @@ function renderTest({ files }: Baseline): object {
   return { name: 'renders the objects', assert: { checker: 'passes', outputs: Object.fromEntries(outputs) } };
 }
 
-function changeTest(baseline: Baseline, { object, operation, judgement, rendered }: Review): object {
-  const { decision, warnings } = judgement;
-  const name = `${decision.kind === 'allowed' ? 'allows' : 'denies'} ${operation} of ${object.range.label}`;
+function changeTest(baseline: Baseline, { object, operation, reviewResult, rendered }: Review): object {
+  const { verdict, warnings } = reviewResult;
+  const name = `${verdict.kind === 'allowed' ? 'allows' : 'denies'} ${operation} of ${object.range.label}`;
   const change = { [operation === 'DELETE' ? 'delete' : 'apply']: JSON.parse(object.text) as unknown };
-  if (decision.kind !== 'allowed') {
-    if (decision.kind === 'unjudged' || decision.message.includes(GUARD_PREFIX))
+  if (verdict.kind !== 'allowed') {
+    if (verdict.kind === 'unjudged' || verdict.message.includes(GUARD_PREFIX))
       throw new UsageError('the change was not checked, so there is no verdict to export');
     // The other lines have template positions, which move.
-    return { name, change, assert: { verdict: 'denied', message: { contains: decision.message.split('\n', 1) } } };
+    return { name, change, assert: { verdict: 'denied', message: { contains: verdict.message.split('\n', 1) } } };
   }
   const outputs = compareOutputs(baseline.files, rendered?.files ?? baseline.files).flatMap((output) => {
     const lines = [...new Set(output.hunks.flatMap((hunk) => hunk.lines))];

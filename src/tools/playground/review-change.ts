@@ -1,4 +1,4 @@
-import { type Judgement, withoutWork } from '../../admission/decision.js';
+import { type ReviewResult, withoutWork } from '../../admission/verdict.js';
 import { scopeOf } from '../../admission/reviewed-change.js';
 import { Gateways } from '../../input/gateway/gateways.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
@@ -21,7 +21,7 @@ import { type EditorObject, fieldPosition, readEditor } from './manifests.js';
 export interface Review {
   readonly object: EditorObject;
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
-  readonly judgement: Judgement;
+  readonly reviewResult: ReviewResult;
   /** Why rendergate ignores the object. */
   readonly ignored: string | undefined;
   /** Absent if the change does not render or is not watched. */
@@ -68,22 +68,22 @@ export async function reviewChange(
       : undefined;
   const change = reviewed?.change ?? (place && { ...place, text: isDelete ? undefined : place.text });
   // A dry run, so that one edit does not affect the next.
-  const judgement =
+  const reviewResult =
     reviewed === undefined
       ? await withoutWebhook(engine, change, handles)
       : await engine.judge({ ...reviewed, dryRun: true }, { handles });
-  const { render, faults = [] } = judgement;
+  const { render, faults = [] } = reviewResult;
   if (faults.length > 0) {
     const byRef = new Map([...stored.byRef, ...parsed.byRef]);
     diagnostics.push(...faults.flatMap((fault) => faultDiagnostics(fault, byRef)));
   }
-  if (render === undefined || change === undefined) return { object, operation, judgement, ignored };
+  if (render === undefined || change === undefined) return { object, operation, reviewResult, ignored };
   const [files, work, impact] = await Promise.all([
     host.request('files', { render, all: true }),
     host.request('reviewWork', { render }),
-    impactOf(judgement, engine),
+    impactOf(reviewResult, engine),
   ]);
-  return { object, operation, judgement, ignored, rendered: { change, files, work, impact } };
+  return { object, operation, reviewResult, ignored, rendered: { change, files, work, impact } };
 }
 
 /** The API server stores such a change without asking, but it still affects the outputs. */
@@ -91,7 +91,7 @@ async function withoutWebhook(
   engine: Engine,
   change: ObjectChange | undefined,
   handles: RenderHandles,
-): Promise<Judgement> {
+): Promise<ReviewResult> {
   const allowed = withoutWork({ kind: 'allowed', reason: 'out-of-scope' });
   const result = change && (await engine.preview(change, handles));
   if (result === undefined) return allowed;

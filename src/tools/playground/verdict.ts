@@ -1,6 +1,6 @@
-import type { Rejection } from '../../admission/decision.js';
+import type { Rejection } from '../../admission/verdict.js';
 import { warningLine } from '../../admission/messages.js';
-import { statusOf } from '../../admission/rejection-status.js';
+import { statusOf } from '../../admission/answer.js';
 import { DEPENDENCY_WEBHOOK_NAME, WEBHOOK_NAME } from '../../cluster/webhook/webhook-configuration.js';
 import type { AdmissionSettings } from '../../config/render-config.js';
 import { groupOf } from '../../cluster/client/api-group.js';
@@ -12,12 +12,12 @@ const ACTIONS = { CREATE: 'creating', UPDATE: 'patching', DELETE: 'deleting' } a
 
 /** The output of kubectl, without the copy of the patch that it prints when an update fails. */
 export function kubectlVerdict(review: Review, { mode }: AdmissionSettings): Verdict {
-  const { decision } = review.judgement;
-  const warnings = [...review.judgement.warnings];
-  if (mode === 'warn' && decision.kind !== 'allowed')
-    warnings.unshift(warningLine(`would be ${decision.kind}: ${decision.message}`));
-  const allowed = mode === 'warn' || decision.kind === 'allowed';
-  const result = allowed ? success(review) : failure(review, decision);
+  const { verdict } = review.reviewResult;
+  const warnings = [...review.reviewResult.warnings];
+  if (mode === 'warn' && verdict.kind !== 'allowed')
+    warnings.unshift(warningLine(`would be ${verdict.kind}: ${verdict.message}`));
+  const allowed = mode === 'warn' || verdict.kind === 'allowed';
+  const result = allowed ? success(review) : failure(review, verdict);
   const notJudged = allowed ? whyNotJudged(review) : undefined;
   return {
     allowed,
@@ -28,10 +28,10 @@ export function kubectlVerdict(review: Review, { mode }: AdmissionSettings): Ver
   };
 }
 
-function whyNotJudged({ object, ignored, judgement: { decision } }: Review): string | undefined {
+function whyNotJudged({ object, ignored, reviewResult: { verdict } }: Review): string | undefined {
   if (ignored !== undefined) return `rendergate does not serve this ${object.kind}: ${ignored}`;
-  if (decision.kind === 'unjudged') return 'the review gave no verdict, and admission.mode is warn';
-  const isBypassed = decision.kind === 'allowed' && decision.reason === 'out-of-scope';
+  if (verdict.kind === 'unjudged') return 'the review gave no verdict, and admission.mode is warn';
+  const isBypassed = verdict.kind === 'allowed' && verdict.reason === 'out-of-scope';
   return isBypassed ? `the webhook does not review this ${object.kind}` : undefined;
 }
 

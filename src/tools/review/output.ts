@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { createTwoFilesPatch } from 'diff';
-import type { Decision, Judgement } from '../../admission/decision.js';
+import type { Verdict, ReviewResult } from '../../admission/verdict.js';
 import { type ScopeFields, scopeFields } from '../../check/scope-policy.js';
 import { hasSchema } from '../../input/schemas.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
@@ -27,7 +27,7 @@ export interface ReviewJson extends ScopeFields {
   readonly impact?: ImpactReport;
   readonly executed: number;
   readonly checkerRuns: number;
-  readonly phasesMs: Judgement['phasesMs'];
+  readonly phasesMs: ReviewResult['phasesMs'];
   readonly object: {
     readonly apiVersion: string;
     readonly kind: string;
@@ -36,26 +36,26 @@ export interface ReviewJson extends ScopeFields {
   };
 }
 
-export function toJson(object: ManifestObject, judgement: Judgement): ReviewJson {
-  const { decision, warnings, executed, checkerRuns, phasesMs } = judgement;
+export function toJson(object: ManifestObject, reviewResult: ReviewResult): ReviewJson {
+  const { verdict, warnings, executed, checkerRuns, phasesMs } = reviewResult;
   const { apiVersion, kind, namespace, name } = object;
   return {
-    verdict: decision.kind,
-    code: codeOf(decision),
-    message: decision.kind === 'allowed' ? '' : decision.message,
+    verdict: verdict.kind,
+    code: codeOf(verdict),
+    message: verdict.kind === 'allowed' ? '' : verdict.message,
     warnings,
     executed,
     checkerRuns,
-    ...scopeFields(judgement.plan),
+    ...scopeFields(reviewResult.plan),
     phasesMs,
     object: { apiVersion, kind, namespace, name },
   };
 }
 
 /** Scripts know a denial by 422. The webhook avoids that code only because of what Kubernetes clients do with it. */
-function codeOf(decision: Decision): number {
-  if (decision.kind === 'allowed') return 200;
-  return decision.kind === 'denied' ? 422 : decision.code;
+function codeOf(verdict: Verdict): number {
+  if (verdict.kind === 'allowed') return 200;
+  return verdict.kind === 'denied' ? 422 : verdict.code;
 }
 
 export function formatJson(results: readonly ReviewJson[]): string {
@@ -76,13 +76,13 @@ export function printText(result: ReviewJson): void {
 }
 
 /** A unified diff of every rendered file; of a sensitive one only its SHA-256. */
-export async function printDiff(result: ReviewJson, judgement: Judgement, { host }: Engine): Promise<void> {
+export async function printDiff(result: ReviewJson, reviewResult: ReviewResult, { host }: Engine): Promise<void> {
   if (result.message !== '') process.stderr.write(`${result.verdict}: ${result.message}\n`);
   for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
-  if (judgement.render === undefined) return;
+  if (reviewResult.render === undefined) return;
   const before = new Map((await host.request('acceptedFiles', null)).map((file) => [file.name, file]));
   const after = new Map(
-    (await host.request('files', { render: judgement.render, all: true })).map((file) => [file.name, file]),
+    (await host.request('files', { render: reviewResult.render, all: true })).map((file) => [file.name, file]),
   );
   for (const name of [...new Set([...before.keys(), ...after.keys()])].sort()) {
     process.stdout.write(fileDiff(name, before.get(name), after.get(name)));

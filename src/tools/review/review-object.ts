@@ -1,6 +1,6 @@
 import pino from 'pino';
 import { isConfigReview, reviewConfig } from '../../admission/config-review.js';
-import { type Judgement, unjudged, withoutWork } from '../../admission/decision.js';
+import { type ReviewResult, unjudged, withoutWork } from '../../admission/verdict.js';
 import type { AdmissionRequest } from '../../admission/decode-review.js';
 import { type ReviewedChange, scopeOf } from '../../admission/reviewed-change.js';
 import { configCheck } from '../../app/config-check.js';
@@ -37,20 +37,20 @@ export interface ReviewContext {
 export function reviewObject(
   posted: Posted,
   context: ReviewContext,
-  inspect?: (result: ReviewJson, judgement: Judgement) => Promise<ReviewJson>,
+  inspect?: (result: ReviewJson, reviewResult: ReviewResult) => Promise<ReviewJson>,
 ): Promise<ReviewJson> {
   const { object } = posted;
   const isJudged = object.rejection === undefined && object.skipped === undefined;
   const notServed = isJudged ? context.gateways.whyNotServed(object) : undefined;
   return context.engine.host.withRenders(async (handles) => {
-    const { judgement: first, reviewed } = await judge(posted, context, handles, notServed);
-    const judgement = excusePlaceholders(first, object);
-    const isAllowed = judgement.decision.kind === 'allowed';
-    const warnings = [...judgement.warnings];
+    const { reviewResult: first, reviewed } = await judge(posted, context, handles, notServed);
+    const reviewResult = excusePlaceholders(first, object);
+    const isAllowed = reviewResult.verdict.kind === 'allowed';
+    const warnings = [...reviewResult.warnings];
     const unchecked = isExcluded(object, context.inputConfig) ? NO_GATEWAY_CLASS : notServed?.message;
     if (isAllowed && unchecked !== undefined) warnings.push(`not checked: ${unchecked}`);
-    const judged = { ...toJson(object, judgement), warnings };
-    const result = (await inspect?.(judged, judgement)) ?? judged;
+    const judged = { ...toJson(object, reviewResult), warnings };
+    const result = (await inspect?.(judged, reviewResult)) ?? judged;
     const skipped = isAllowed ? await admit(object, reviewed, context) : undefined;
     return { ...result, ...(skipped !== undefined && { skipped }) };
   });
@@ -84,21 +84,21 @@ async function judge(
   { engine, inputConfig, classProblem }: ReviewContext,
   handles: RenderHandles,
   notServed: NotServed | undefined,
-): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
-  if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
-  if (isConfigReview(request)) return { judgement: await judgeConfig(request, engine) };
+): Promise<{ reviewResult: ReviewResult; reviewed?: ReviewedChange }> {
+  if (object.rejection !== undefined) return { reviewResult: withoutWork(object.rejection) };
+  if (isConfigReview(request)) return { reviewResult: await judgeConfig(request, engine) };
   const scope = scopeOf(request, inputConfig);
   if (scope.kind === 'refused') throw new UsageError(scope.message);
-  if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
+  if (scope.kind === 'outside') return { reviewResult: withoutWork({ kind: 'allowed', reason: scope.reason }) };
   if (classProblem !== undefined && object.skipped === undefined)
-    return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
-  if (notServed?.isError === true) return { judgement: withoutWork(unjudged('no-gateway', notServed.message)) };
+    return { reviewResult: withoutWork(unjudged('no-ingress-class', classProblem)) };
+  if (notServed?.isError === true) return { reviewResult: withoutWork(unjudged('no-gateway', notServed.message)) };
   if (engine.host.rooted) await engine.readBack();
-  return { judgement: explainNoRoot(await engine.judge(scope.change, { handles }), engine), reviewed: scope.change };
+  return { reviewResult: explainNoRoot(await engine.judge(scope.change, { handles }), engine), reviewed: scope.change };
 }
 
 /** Offline, a RenderConfig under review is assumed to be the one that the server follows. */
-function judgeConfig(request: AdmissionRequest, { config, runtime }: Engine): Promise<Judgement> {
+function judgeConfig(request: AdmissionRequest, { config, runtime }: Engine): Promise<ReviewResult> {
   const followed = request.operation === 'DELETE' ? undefined : request;
   const inUse = { config, checker: runtime.checker };
   const check = configCheck({ inUse: () => inUse, trustsCallers: false, log: pino({ level: 'silent' }) });
@@ -108,21 +108,21 @@ function judgeConfig(request: AdmissionRequest, { config, runtime }: Engine): Pr
 }
 
 /** The real value of a variable may be valid where its placeholder is not. */
-function excusePlaceholders(judgement: Judgement, { placeholders }: ChangedObject): Judgement {
-  const { decision } = judgement;
-  if (decision.kind !== 'denied' || placeholders === undefined) return judgement;
-  const message = `not judged, because ${placeholders.join(', ')} has no known value; with a placeholder: ${decision.message}`;
-  return { ...judgement, decision: unjudged('unknown-variable', message) };
+function excusePlaceholders(reviewResult: ReviewResult, { placeholders }: ChangedObject): ReviewResult {
+  const { verdict } = reviewResult;
+  if (verdict.kind !== 'denied' || placeholders === undefined) return reviewResult;
+  const message = `not judged, because ${placeholders.join(', ')} has no known value; with a placeholder: ${verdict.message}`;
+  return { ...reviewResult, verdict: unjudged('unknown-variable', message) };
 }
 
 /** Offline there is no later render, so report why the first one was not accepted. */
-function explainNoRoot(judgement: Judgement, { problem }: Engine): Judgement {
-  const { decision } = judgement;
-  if (decision.kind !== 'unjudged' || decision.reason !== 'cold' || problem === undefined) return judgement;
+function explainNoRoot(reviewResult: ReviewResult, { problem }: Engine): ReviewResult {
+  const { verdict } = reviewResult;
+  if (verdict.kind !== 'unjudged' || verdict.reason !== 'cold' || problem === undefined) return reviewResult;
   return {
-    ...judgement,
-    decision: {
-      ...decision,
+    ...reviewResult,
+    verdict: {
+      ...verdict,
       message: `not judged: the manifests fail even without the change: ${problem}`,
     },
   };

@@ -155,9 +155,9 @@ function hasSameContent(one: ObjectChange, other: ObjectChange | undefined): boo
 
 async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   const { options, engine, summary } = run;
-  const result = await reviewObject(posted, run, async (judged, judgement) => {
-    if (options.output === 'diff') await printDiff(judged, judgement, engine);
-    const impact = await impactOf(judgement, engine);
+  const result = await reviewObject(posted, run, async (judged, reviewResult) => {
+    if (options.output === 'diff') await printDiff(judged, reviewResult, engine);
+    const impact = await impactOf(reviewResult, engine);
     const warnings = [...judged.warnings, ...(judged.verdict === 'allowed' ? engine.notChecked : [])];
     return { ...judged, warnings, ...(impact && { impact }) };
   });

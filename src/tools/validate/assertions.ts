@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { dump } from 'js-yaml';
 import { refLabel } from '../../render/protocol/keys.js';
-import type { Judgement } from '../../admission/decision.js';
+import type { ReviewResult } from '../../admission/verdict.js';
 import { hintFor } from '../../config/mistakes/diagnostics.js';
 import type { FieldPath } from '../../manifests/manifest-problem.js';
 import type { Mapping } from '../../manifests/manifest.js';
@@ -30,18 +30,18 @@ export class AssertionRunner {
     private readonly snapshots: Snapshots,
   ) {}
 
-  async run(judgement: Reviewed | undefined): Promise<readonly Failure[]> {
+  async run(reviewResult: Reviewed | undefined): Promise<readonly Failure[]> {
     const { outputs = {}, publications = [], status = {}, conditions = {} } = this.test.assert;
-    if (judgement !== undefined) this.#verdict(judgement);
+    if (reviewResult !== undefined) this.#verdict(reviewResult);
     await this.#quarantine();
     // This is not the render that the test describes. Other failures would be noise, and snapshots must not record it.
     if (this.#failures.length > 0) return this.#failures;
-    if (judgement !== undefined) {
-      this.#text('message', messageOf(judgement));
-      this.#text('warnings', joinLines(judgement.warnings));
-      this.#impact(judgement);
+    if (reviewResult !== undefined) {
+      this.#text('message', messageOf(reviewResult));
+      this.#text('warnings', joinLines(reviewResult.warnings));
+      this.#impact(reviewResult);
     }
-    this.#executed((judgement ?? this.rendered).executed);
+    this.#executed((reviewResult ?? this.rendered).executed);
     this.#events();
     publications.forEach((expected, index) => this.#publication(expected, ['publications', index]));
     for (const [object, expected] of Object.entries(status)) this.#status(object, expected);
@@ -52,11 +52,11 @@ export class AssertionRunner {
     return this.#failures;
   }
 
-  #verdict(judgement: Judgement): void {
+  #verdict(reviewResult: ReviewResult): void {
     const { verdict = 'allowed' } = this.test.assert;
-    const { kind } = judgement.decision;
+    const { kind } = reviewResult.verdict;
     if (kind === verdict) return;
-    const message = `expected the change to be ${verdict}, but it was ${kind}\n${messageOf(judgement)}`;
+    const message = `expected the change to be ${verdict}, but it was ${kind}\n${messageOf(reviewResult)}`;
     this.#fail(['verdict'], { message: message.trimEnd() });
   }
 
@@ -224,8 +224,8 @@ export class AssertionRunner {
   }
 }
 
-function messageOf({ decision }: Judgement): string {
-  return decision.kind === 'allowed' ? '' : decision.message;
+function messageOf({ verdict }: ReviewResult): string {
+  return verdict.kind === 'allowed' ? '' : verdict.message;
 }
 
 function diffValues(expected: unknown, actual: unknown): string {

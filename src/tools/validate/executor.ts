@@ -1,4 +1,4 @@
-import { type Judgement, withoutWork } from '../../admission/decision.js';
+import { type ReviewResult, withoutWork } from '../../admission/verdict.js';
 import { scopeOf } from '../../admission/reviewed-change.js';
 import type { CheckOutcome } from '../../check/checker.js';
 import { createHaproxyChecker } from '../../check/haproxy-checker.js';
@@ -31,7 +31,7 @@ export interface Rendered extends Extract<ReconcileReply, { kind: 'rendered' }> 
   readonly publications: readonly WinningPublication[];
 }
 
-export interface Reviewed extends Judgement {
+export interface Reviewed extends ReviewResult {
   readonly impact?: ImpactReport | undefined;
 }
 
@@ -83,10 +83,11 @@ export class Executor {
     if (scope.kind === 'outside') return withoutWork({ kind: 'allowed', reason: scope.reason });
     await this.#host.accept(base.render);
     // A dry run stays out of the ledger, whose entries would outlive the test.
-    const judgement = await this.#engine.judge({ ...scope.change, dryRun: true }, { isolated: true });
+    const reviewResult = await this.#engine.judge({ ...scope.change, dryRun: true }, { isolated: true });
     this.#requireHttpFixtures();
-    if (judgement.decision.kind === 'unjudged') throw new TestAborted('error', { message: judgement.decision.message });
-    return { ...judgement, impact: await impactOf(judgement, this.#engine, ALL_IMPACTS) };
+    if (reviewResult.verdict.kind === 'unjudged')
+      throw new TestAborted('error', { message: reviewResult.verdict.message });
+    return { ...reviewResult, impact: await impactOf(reviewResult, this.#engine, ALL_IMPACTS) };
   }
 
   /** Runs the checker on the whole output. */

@@ -26,20 +26,20 @@ export async function runTest(test: TestCase, executor: Executor, snapshots: Sna
 
 async function evaluate(test: TestCase, executor: Executor, snapshots: Snapshots): Promise<readonly Failure[]> {
   let { fixtures } = test;
-  let judgement: Reviewed | undefined;
+  let reviewResult: Reviewed | undefined;
   const ownership: KindOwnership[] = [];
   if (test.change !== undefined) {
     const base = await executor.render(fixtures);
     ownership.push(executor.ownership(fixtures));
     const { passed, faults } = await executor.check(base);
     if (!passed) return describeRejection('the fixtures before the change', faults);
-    judgement = await executor.review(base, test.change);
-    if (judgement.decision.kind === 'allowed') fixtures = withChange(fixtures, test.change);
+    reviewResult = await executor.review(base, test.change);
+    if (reviewResult.verdict.kind === 'allowed') fixtures = withChange(fixtures, test.change);
   }
   const rendered = await executor.render(fixtures);
   const ignored = ignoredKinds([...ownership, executor.ownership(fixtures)], test.assert);
   if (ignored.length > 0) return ignored.map((message) => ({ message }));
-  const failures = await new AssertionRunner(test, rendered, executor, snapshots).run(judgement);
+  const failures = await new AssertionRunner(test, rendered, executor, snapshots).run(reviewResult);
   const reordered = await executor.render({ ...fixtures, objects: shuffled(fixtures.objects, test.name) });
   return [...failures, ...compareRenders(rendered, reordered)];
 }

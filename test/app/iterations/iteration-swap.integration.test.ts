@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
+import { Webhook } from '../../../src/admission/webhook.js';
 import { Iteration } from '../../../src/app/iterations/iteration.js';
 import type { Candidate, Outcome } from '../../../src/app/iterations/candidate.js';
 import { IterationSwap } from '../../../src/app/iterations/iteration-swap.js';
@@ -82,8 +83,12 @@ class World {
     };
     const body = JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request });
     const { signal } = new AbortController();
-    const reply = await this.swap.current?.review({ body, timeout: '10s', receivedAt: performance.now(), signal });
-    return (JSON.parse(reply?.body ?? '{}') as { response: { allowed: boolean } }).response;
+    const webhook = new Webhook({
+      admissionInUse: () => this.swap.current?.runtime.admission,
+      onReview: () => undefined,
+    });
+    const reply = await webhook.handle({ body, timeout: '10s', receivedAt: performance.now(), signal });
+    return (JSON.parse(reply.body) as { response: { allowed: boolean } }).response;
   }
 
   #open({ config, generation }: Candidate): Promise<Iteration> {

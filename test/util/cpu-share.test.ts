@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { CpuShare } from '../../src/admission/cpu-share.js';
+import { CpuShare } from '../../src/util/cpu-time.js';
 
 describe('a share of the main thread', () => {
   it('lets bursts through, then so much of the time as it is', () => {

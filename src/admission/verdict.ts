@@ -1,13 +1,13 @@
 import type { PlannedCheck } from '../check/scope-policy.js';
 import type { TracedFault } from '../render/protocol/messages.js';
 import type { ObjectRef } from '../render/protocol/objects.js';
-import type { PhaseTimes, ReviewRecord } from './review-record.js';
+import { warningLine } from './messages.js';
 
 /**
  * The outcome of a review. A denial and a failure to judge are kept apart, so that clients retry only the latter
  * (docs/internals/architecture.md#admission).
  */
-export type Decision =
+export type Verdict =
   | { readonly kind: 'allowed'; readonly reason: string }
   /**
    * The change is invalid. Clients take 409 and 422 for an immutable field, and with `force` they delete the object
@@ -21,14 +21,23 @@ export type Decision =
       readonly reason: string;
       readonly message: string;
       readonly retryAfterSeconds: number;
-      /** Set if the review was shed. */
-      readonly busy?: Pick<ReviewRecord, 'busyUser' | 'busyNamespace'>;
+      /** Set if the review was shed: who had the most waiting reviews. */
+      readonly busy?: { readonly busyUser: string; readonly busyNamespace: string };
     };
 
-export type Rejection = Exclude<Decision, { kind: 'allowed' }>;
+export type Rejection = Exclude<Verdict, { kind: 'allowed' }>;
 
-export interface Judgement {
-  readonly decision: Decision;
+/** Time of a review by phase, milliseconds. */
+export interface PhaseTimes {
+  readonly queue: number;
+  readonly overlay: number;
+  readonly render: number;
+  readonly check: number;
+}
+
+/** A verdict with its warnings and the work that it took. */
+export interface ReviewResult {
+  readonly verdict: Verdict;
   readonly warnings: readonly string[];
   /** The faults that a denial describes. */
   readonly faults?: readonly TracedFault[];
@@ -51,11 +60,11 @@ export interface Judgement {
  */
 export const ALLOWED_FAULTY: ReadonlySet<string> = new Set(['deletion', 'dying', 'same-fault']);
 
-export type Ruling = Pick<Judgement, 'decision' | 'warnings'>;
+export type WarnedVerdict = Pick<ReviewResult, 'verdict' | 'warnings'>;
 
-export function withoutWork(decision: Decision, queueMs = 0): Judgement {
+export function withoutWork(verdict: Verdict, queueMs = 0): ReviewResult {
   return {
-    decision,
+    verdict,
     warnings: [],
     executed: 0,
     checkerRuns: 0,
@@ -64,7 +73,11 @@ export function withoutWork(decision: Decision, queueMs = 0): Judgement {
   };
 }
 
-export function denied(reason: string, message: string): Decision {
+export function allowed(reason: string, warnings: readonly string[] = []): ReviewResult {
+  return { ...withoutWork({ kind: 'allowed', reason }), warnings: warnings.map(warningLine) };
+}
+
+export function denied(reason: string, message: string): Verdict {
   return { kind: 'denied', code: 400, reason, message };
 }
 
@@ -74,6 +87,6 @@ export function unjudged(
   message: string,
   code: 503 | 504 = 503,
   retryAfterSeconds = 1,
-): Decision & { kind: 'unjudged' } {
+): Verdict & { kind: 'unjudged' } {
   return { kind: 'unjudged', code, reason, message, retryAfterSeconds };
 }

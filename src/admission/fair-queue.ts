@@ -1,17 +1,19 @@
-import type { Place } from './review-line.js';
+import type { QueueEntry } from './review-queue.js';
 
 export interface QueuedJob {
-  readonly place: Place;
+  readonly entry: QueueEntry;
 }
 
 /** The jobs of everybody, of one user, or of one namespace of a user. */
 class Flow<Job> {
+  /** Only those with a waiting or running job. */
   readonly parts = new Map<string, Flow<Job>>();
   /** Of a namespace. Earliest deadline first, so the later steps of a review go before new reviews. */
   readonly jobs: Job[] = [];
+  /** Both count the jobs of all parts too. */
   waiting = 0;
   running = 0;
-  /** The `usedMs` that a new part starts with. */
+  /** The `usedMs` that a new part starts with. It never falls. */
   virtualTime = 0;
 
   constructor(
@@ -40,7 +42,7 @@ class Flow<Job> {
     parent.charge(durationMs);
   }
 
-  /** The first job of the part that has the fewest seats, and among those has used the least time. */
+  /** The first job of the part that has the fewest running jobs, and among those has used the least time. */
   next(): Job | undefined {
     let first: Flow<Job> | undefined;
     for (const part of this.parts.values()) {
@@ -52,15 +54,16 @@ class Flow<Job> {
 }
 
 /**
- * Gives the reviews of the line their turns on the render thread or the checker, by start-time fair queuing between users, and
+ * Schedules the steps of queued reviews on the render thread or the checker, by start-time fair queuing between users, and
  * then between the namespaces of a user (docs/internals/architecture.md#scheduling).
  */
-export class TurnQueue<Job extends QueuedJob> {
+export class FairQueue<Job extends QueuedJob> {
   readonly #all = new Flow<Job>();
+  /** In the order of arrival. A job is here exactly while it is in the `jobs` of its flow. */
   readonly #waiting = new Map<Job, { readonly flow: Flow<Job>; readonly endWait: () => void }>();
 
   constructor(
-    private readonly seats: number,
+    private readonly concurrency: number,
     /** Runs a job. It may `remove` other jobs to run them too. Never rejects. */
     private readonly serve: (job: Job) => Promise<void>,
   ) {}
@@ -74,29 +77,29 @@ export class TurnQueue<Job extends QueuedJob> {
     return this.#waiting.size > 0;
   }
 
-  /** The caller removes the job if the signal of its place aborts. */
+  /** The caller removes the job if the signal of its entry aborts. */
   add(job: Job): void {
-    const { user, namespace, deadline, progress } = job.place;
+    const { user, namespace, deadline, progress } = job.entry;
     // A user's long reviews run one after the other. Side by side, none of them might finish.
     const flow = progress.isLong ? this.#all.part(`long ${user}`) : this.#all.part(`user ${user}`).part(namespace);
-    flow.jobs.splice(flow.jobs.findLastIndex(({ place }) => place.deadline <= deadline) + 1, 0, job);
+    flow.jobs.splice(flow.jobs.findLastIndex(({ entry }) => entry.deadline <= deadline) + 1, 0, job);
     flow.count('waiting', 1);
-    this.#waiting.set(job, { flow, endWait: job.place.beginWait() });
+    this.#waiting.set(job, { flow, endWait: job.entry.beginWait() });
     this.#startNext();
   }
 
   /** Does nothing unless the job is waiting. */
   remove(job: Job): void {
-    const entry = this.#waiting.get(job);
-    if (entry === undefined) return;
+    const waiting = this.#waiting.get(job);
+    if (waiting === undefined) return;
     this.#waiting.delete(job);
-    entry.endWait();
-    entry.flow.jobs.splice(entry.flow.jobs.indexOf(job), 1);
-    entry.flow.count('waiting', -1);
+    waiting.endWait();
+    waiting.flow.jobs.splice(waiting.flow.jobs.indexOf(job), 1);
+    waiting.flow.count('waiting', -1);
   }
 
   #startNext(): void {
-    const job = this.#all.running < this.seats ? this.#all.next() : undefined;
+    const job = this.#all.running < this.concurrency ? this.#all.next() : undefined;
     const flow = job && this.#waiting.get(job)?.flow;
     if (job === undefined || flow === undefined) return;
     const started = performance.now();

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { unjudged } from '../../src/admission/decision.js';
+import { unjudged } from '../../src/admission/verdict.js';
 import { RetryDelays } from '../../src/admission/retry-delays.js';
-import { ReviewLine } from '../../src/admission/review-line.js';
-import { ReviewProgress } from '../../src/admission/review-progress.js';
-import { TurnQueue } from '../../src/admission/turn-queue.js';
+import { ReviewQueue } from '../../src/admission/review-queue.js';
+import { ReviewProgress } from '../../src/admission/review-queue.js';
+import { FairQueue } from '../../src/admission/fair-queue.js';
 import { Random } from '../fuzz/random.js';
 
 const BUDGET_MS = 8_000;
@@ -16,31 +16,31 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const times = (length, make) => Array.from({ length }, (_, at) => make(at));
 const passed = (results) => results.filter(({ kind }) => kind === 'allowed');
 
-/** A line in front of one resource, on a simulated clock. */
-function simulation({ seats = 1, limit = 256, seed = 1 } = {}) {
-  const line = new ReviewLine(limit);
+/** A queue in front of one resource, on a simulated clock. */
+function simulation({ concurrency = 1, limit = 256, seed = 1 } = {}) {
+  const reviews = new ReviewQueue(limit);
   const random = new Random(seed);
   const delays = new RetryDelays(() => random.int(1_000) / 1_000);
-  const queue = new TurnQueue(seats, (job) => sleep(job.costMs).then(job.finish));
+  const queue = new FairQueue(concurrency, (job) => sleep(job.costMs).then(job.finish));
   let objects = 0;
 
   async function review({ user = 'ci', namespace = 'shop', costMs, budgetMs = BUDGET_MS, name = `o${objects++}` }) {
     const receivedAt = performance.now();
     const deadline = receivedAt + budgetMs;
     const withDelay = delays.open(user, name);
-    const place = line.enter({ user, namespace, receivedAt, deadline, progress: new ReviewProgress() });
-    const job = { place, costMs };
-    if (!place.signal.aborted) {
+    const entry = reviews.add({ user, namespace, receivedAt, deadline, progress: new ReviewProgress() });
+    const job = { entry, costMs };
+    if (!entry.signal.aborted) {
       await new Promise((resolve) => {
         job.finish = resolve;
-        place.signal.addEventListener('abort', resolve);
+        entry.signal.addEventListener('abort', resolve);
         queue.add(job);
       });
     }
     queue.remove(job);
-    place.leave();
-    const decision = place.shedAs ?? (performance.now() <= deadline ? PASSED : unjudged('late', ''));
-    return { ...withDelay(decision), ms: performance.now() - receivedAt };
+    entry.done();
+    const verdict = entry.shedAs ?? (performance.now() <= deadline ? PASSED : unjudged('late', ''));
+    return { ...withDelay(verdict), ms: performance.now() - receivedAt };
   }
 
   /** As client-go does it: ten retries, each after the delay that the answer names. */
@@ -52,7 +52,7 @@ function simulation({ seats = 1, limit = 256, seed = 1 } = {}) {
       await sleep(answer.retryAfterSeconds * 1000);
     }
   }
-  return { line, review, write };
+  return { reviews, review, write };
 }
 
 /** Sends at a fixed rate, however slowly the answers come. */
@@ -75,13 +75,13 @@ describe('clients that retry as client-go does', () => {
     ['one write from each of 500 users', 500, (at) => ({ costMs: 100, user: `user-${at}` })],
     ['three bursts at once', 900, (at) => ({ costMs: 100, user: `user-${at % 3}` })],
   ])('lose none of %s, and leave the server little idle time', async (_, count, changeOf) => {
-    const { write, line } = simulation();
+    const { write, reviews } = simulation();
     const started = performance.now();
     const [writes] = await finished(times(count, (at) => write(changeOf(at))));
     expect(passed(writes)).toHaveLength(count);
     const workMs = count * changeOf(0).costMs;
     expect(Math.max(...writes.map(({ endedAt }) => endedAt)) - started).toBeLessThan(1.5 * workMs + 10_000);
-    expect(line.places.size).toBe(0);
+    expect(reviews.entries.size).toBe(0);
   });
 
   it("are spread over the time of their own backlog, and not of another user's", async () => {
@@ -94,11 +94,11 @@ describe('clients that retry as client-go does', () => {
   });
 });
 
-describe.each([2, 5])('at %d times its capacity, the line', (factor) => {
-  it.each([1, 3])('keeps %d seats busy, and only with reviews that finish in time', async (seats) => {
-    const { review } = simulation({ seats });
-    const [reviews] = await finished(stream(2 * factor * seats, 30, () => review({ costMs: 500 })));
-    expect(passed(reviews).length).toBeGreaterThanOrEqual(60 * seats);
+describe.each([2, 5])('at %d times its capacity, the queue', (factor) => {
+  it.each([1, 3])('keeps %d concurrency busy, and only with reviews that finish in time', async (concurrency) => {
+    const { review } = simulation({ concurrency });
+    const [reviews] = await finished(stream(2 * factor * concurrency, 30, () => review({ costMs: 500 })));
+    expect(passed(reviews).length).toBeGreaterThanOrEqual(60 * concurrency);
     expect(reviews.filter(({ reason }) => reason === 'late')).toEqual([]);
   });
 
@@ -117,8 +117,8 @@ describe.each([2, 5])('at %d times its capacity, the line', (factor) => {
   });
 });
 
-describe('the line', () => {
-  it('shares time, not turns', async () => {
+describe('the queue', () => {
+  it('shares time, not jobs', async () => {
     const { review } = simulation();
     const [slow, quick] = await finished(
       stream(20, 30, () => review({ user: 'slow', costMs: 1_000 })),
