@@ -60,7 +60,7 @@ function writeIfChanged(path, content) {
   renameSync(staged, file);
 }
 
-const copied = pathsIn(SOURCE).filter((path) => !path.startsWith(PARTS));
+const copied = pathsIn(SOURCE).filter((path) => !path.startsWith(PARTS) && !path.endsWith('.md'));
 for (const path of copied) {
   const source = join(SOURCE, path);
   if (statSync(source).isFile()) writeIfChanged(path, readFileSync(source));

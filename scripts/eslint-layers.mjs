@@ -20,7 +20,7 @@ const LAYERS = [
   ['util'],
 ];
 
-/** The same for src/controller (docs/internals/shipped-controller.md). */
+/** The same for src/controller (src/controller/README.md). */
 const SHIPPED_LAYERS = [
   // What is written for both front ends.
   ['proxy'],

@@ -1,4 +1,4 @@
-// The certificates that HAProxy judges one by one, so that a check can leave them out. docs/internals/scoped-checks.md has the argument.
+// The certificates that HAProxy judges one by one, so that a check can leave them out. src/render/scope/README.md has the argument.
 import { posix } from 'node:path';
 import { MAIN_FILE } from '../config/render-config.js';
 import type { CheckFile } from './checker.js';

@@ -1,4 +1,4 @@
-// Leaves the certificates that have passed before out of an audit. docs/internals/scoped-checks.md#the-audit has the argument.
+// Leaves the certificates that have passed before out of an audit. src/render/scope/README.md#the-audit has the argument.
 import { hash } from 'node:crypto';
 import type { CertificateSettings } from '../render/protocol/check-scope.js';
 import type { CheckFile } from './checker.js';

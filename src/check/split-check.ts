@@ -1,4 +1,4 @@
-// Divides the certificates of a full check among several processes. docs/internals/scoped-checks.md has the argument.
+// Divides the certificates of a full check among several processes. src/render/scope/README.md has the argument.
 import type { Checker, CheckFile, CheckOutcome, CheckRequest } from './checker.js';
 import { IndependentCertificates } from './independent-certificates.js';
 

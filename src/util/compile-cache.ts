@@ -1,4 +1,4 @@
-// Keeps V8 from parsing the bundle at each start. See docs/internals/architecture.md#loading-the-program.
+// Keeps V8 from parsing the bundle at each start. See src/cli/README.md.
 import { lstatSync, mkdirSync, mkdtempSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
 import Module from 'node:module';
 import { homedir, tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// A RouteReport as the API server stores it (docs/internals/route-reports.md).
+// A RouteReport as the API server stores it (src/render/report/README.md).
 import { gunzipSync } from 'node:zlib';
 import type { ReportPart, ReportSource } from '../../render/protocol/route-report.js';
 import type { RecordedDenial } from '../status/denial-event.js';

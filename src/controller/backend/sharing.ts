@@ -1,4 +1,4 @@
-// A Service that many objects lead to has its Pods written once. docs/internals/shipped-controller.md#shared-backends has the design.
+// A Service that many objects lead to has its Pods written once. src/controller/README.md#shared-backends has the design.
 import { identifier, type SafeText, sha256, toJson } from 'rendergate';
 import { planningOf, type Rank, type Shared } from '../common/cells.js';
 import { type Instance, silenced } from '../common/instance.js';

@@ -1,4 +1,4 @@
-// An extra Ingress class has an address of its own (docs/internals/shipped-controller.md#extra-classes). Its objects run the
+// An extra Ingress class has an address of its own (src/controller/README.md#extra-classes). Its objects run the
 // same code as those of the main address, with the settings, the cells and the files of their class.
 import { type SafeText, text } from 'rendergate';
 import type { Shared } from './cells.js';

@@ -1,5 +1,5 @@
 // A frontend often tries several keys in one map. Comments in it can declare which keys it prefers, so that the map can be
-// updated entry by entry. See docs/internals/data-plane.md#map-updates.
+// updated entry by entry. See src/dataplane/README.md#map-updates.
 import type { Sections } from './sections.js';
 
 /** In each list, a key belongs to the first expression that matches it, or else comes last. */

@@ -1,5 +1,5 @@
 // Decides whether the check of an output with several changes vouches for one of them alone.
-// docs/internals/scoped-checks.md#shared-checks has the argument.
+// src/render/scope/README.md#shared-checks has the argument.
 import { MAIN_FILE } from '../../config/render-config.js';
 import type { Outputs } from '../output/output-tree.js';
 import { differingEntries } from './crt-list-entries.js';

@@ -15,7 +15,7 @@ export interface PlannedCheck {
 
 /**
  * Finds the narrowest check that has the verdict of a full one, provided that HAProxy accepts the output of `base`.
- * docs/internals/scoped-checks.md has the argument.
+ * src/render/scope/README.md has the argument.
  */
 export function planCheck(base: ScopeIndex, outputs: Outputs, hasRawLines = false): PlannedCheck {
   const { index, changes } = base.advance(outputs);

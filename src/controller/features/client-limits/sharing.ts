@@ -1,5 +1,5 @@
 // A consistent hash gives each shared counter to one proxy, its owner, which the others ask over mutual TLS.
-// See docs/internals/data-plane.md#shared-rate-limits.
+// See src/dataplane/README.md#shared-rate-limits.
 import { forEachEndpoint, serverAt, withStableIds } from '../../backend/servers.js';
 import type { Server } from '../../backend/model.js';
 import { DEFAULTS } from '../../common/declared-settings.js';
