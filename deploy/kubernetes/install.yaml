@@ -1349,7 +1349,7 @@ metadata:
     app.kubernetes.io/name: rendergate
     app.kubernetes.io/component: server
   annotations:
-    rendergate.dev/image: rendergate:0.7.0
+    rendergate.dev/image: rendergate:0.8.0
 data:
   rendergate.yaml: |
     apiVersion: rendergate.dev/v1alpha1
@@ -1491,7 +1491,7 @@ spec:
             - pod-template-hash
       initContainers:
         - name: checker
-          image: rendergate:0.7.0
+          image: rendergate:0.8.0
           restartPolicy: Always
           command:
             - perl
@@ -1546,7 +1546,7 @@ spec:
               mountPath: /tmp
       containers:
         - name: rendergate
-          image: rendergate:0.7.0
+          image: rendergate:0.8.0
           args:
             - serve
             - --kube
@@ -1935,7 +1935,7 @@ spec:
             - pod-template-hash
       containers:
         - name: haproxy
-          image: rendergate:0.7.0
+          image: rendergate:0.8.0
           command:
             - sh
             - -c
@@ -2179,7 +2179,7 @@ spec:
             - name: master
               mountPath: /var/run/haproxy-master
         - name: follow
-          image: rendergate:0.7.0
+          image: rendergate:0.8.0
           args:
             - follow
             - --kube

@@ -37,7 +37,7 @@ spec:
             - { name: data, mountPath: /data }
             - { name: rules, mountPath: /rules, readOnly: true }
         - name: follow
-          image: example.com/rendergate:0.7.0
+          image: example.com/rendergate:0.8.0
           args: [follow, --namespace=alerts-published, --output=/rules, "--reload-url=http://127.0.0.1:9090/-/reload"]
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }

@@ -1,4 +1,4 @@
-image: { repository: example.com/rendergate, tag: 0.7.0 }
+image: { repository: example.com/rendergate, tag: 0.8.0 }
 server:
   checkerProgram: { image: "quay.io/prometheus/prometheus:v3.5.0", path: /bin/promtool }
 followers:
