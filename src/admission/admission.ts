@@ -124,6 +124,7 @@ export class Admission {
     const { receivedAt, signal } = call;
     const budgetMs = budgetOf(call.timeout, config.admission);
     if (isDeletion && this.#isBehind()) return BEHIND;
+    // A request that fails open is admitted anyway, so it waits only briefly at the cold gate, and takes no entry.
     if (review.failsOpen && (!host.rooted || host.rendersCold)) {
       const waitMs =
         isDeletion || this.options.renderProblem?.() !== undefined ? 0 : Math.min(FAIL_OPEN_WAIT_MS, budgetMs);

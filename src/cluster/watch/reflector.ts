@@ -64,16 +64,19 @@ const ERROR_AFTER_FAILURES = 3;
  * last revision or is behind it. Objects go to the sink and are not kept.
  */
 export class Reflector {
+  /** The revision of all that the sink has got. While it is undefined, the next attempt lists. */
   #version: string | undefined;
   /** `performance.now()` of the last sign of life from the API server. */
   #heardAt = 0;
   #failures = 0;
+  /** Set while the list or watch fails. `#fix` and `#error` count only while it is set. */
   #problem: string | undefined;
   #fix: string | undefined;
   #error: unknown;
   #listed = false;
   #absence: Absence | undefined;
   #target: ListTarget;
+  /** Of the one attempt that runs. Closing aborts it too. */
   #attempt = new AbortController();
   readonly #backoff: Backoff;
   readonly #closing = new AbortController();
