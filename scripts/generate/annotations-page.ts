@@ -22,33 +22,32 @@ export function annotationsPage(): string {
 
 <!-- Generated from src/controller/features by "npm run manifests". Do not edit. -->
 
-Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths, and its entry says what [an HTTPRoute](gateway-api.md#annotations) uses. Values are strings, so quote numbers and booleans.
+Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths. It works on [an HTTPRoute](gateway-api.md#annotations) too, unless its entry says otherwise. Values are strings, so quote numbers and booleans.
 A timeout, interval, tolerance or slow start can have several units, as in \`1m30s\`.
 
-An invalid value is denied. The denial lists the object's other invalid values too, each with its fix.
-An unknown annotation with the prefix \`${PREFIX}\` is denied. A stored object that has one is served without it, and can still be edited.
+An invalid value is denied, and so is an unknown name with the prefix \`${PREFIX}\`. A stored object with an unknown name is served without it.
 If the name resembles an access rule, such as \`whitelist-source-range\` or \`auth-uri\`, that object answers 403 instead.
-So does one with an access rule among its labels, or under a mistyped prefix such as \`rendergate.io/\`.
-An IngressClass is denied for any annotation with the prefix that has no effect there. One on a Service gets a warning.
 For the annotations of other controllers, see [ingress-nginx compatibility](ingress-nginx.md).
 
 ${ANNOTATION_ROWS.map(section).join('\n')}`;
 }
 
-/** Throws for an annotation whose author has not decided this. */
-export function onRoutes(row: Annotation): string {
+/** Nothing for an annotation that simply works on routes. Throws for one whose author has not decided this. */
+export function onRoutes(row: Annotation): string | undefined {
   const { name, appliesToRoutes } = row;
   if (appliesToParents(row)) return 'It works on routes, [Gateways and ListenerSets](access.md#gateways) too.';
   // Host ownership reads `delegate-hosts` itself.
-  if (appliesToRoutes === true || name === 'delegate-hosts') return 'It works on routes too.';
+  if (appliesToRoutes === true || name === 'delegate-hosts') return undefined;
   const equivalent = equivalentOnRoutes(name);
   if (equivalent === undefined)
     throw new Error(`set appliesToRoutes for ${name}, or list it in annotations/route-equivalents.ts`);
   return 'use' in equivalent ? `With routes, use ${equivalent.use}.` : `Routes lack it, because ${equivalent.because}.`;
 }
 
+/** The playground reads its completions from these sections. */
 function section(row: Annotation): string {
   const { name, description, expected, example } = row;
   const yaml = stringify({ [PREFIX + name]: example }, { version: '1.1', lineWidth: 0 });
-  return `## ${name}\n\n${description}\n\nValue: ${expected}.\n\n${onRoutes(row)}\n\n\`\`\`yaml\n${yaml}\`\`\`\n`;
+  const paragraphs = [`## ${name}`, description, `Value: ${expected}.`, onRoutes(row), `\`\`\`yaml\n${yaml}\`\`\`\n`];
+  return paragraphs.filter((text) => text !== undefined).join('\n\n');
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type * as Foreign from '../../src/controller/foreign-policies/controllers.js';
+import type { Annotation } from '../../src/controller/values/annotation.js';
 import { PROJECT_ROOT } from './paths.js';
 import { ALL_ROWS } from './annotations-page.js';
 import { loadModule } from './load-module.js';
@@ -22,9 +23,13 @@ ConfigMap of ingress-nginx, see [Move from ingress-nginx](../guides/migrate.md).
 
 The \`rendergate.dev/\` name works in every class, and wins if both are set. Its value can have a different syntax.
 
-| \`nginx.ingress.kubernetes.io/\` | \`rendergate.dev/\` | Difference from ingress-nginx |
-| --- | --- | --- |
-${supportedRows()}
+These annotations of \`nginx.ingress.kubernetes.io/\` have the same [name and meaning here](annotations.md): ${alikeNames()}.
+
+These are supported too:
+
+| Annotation | Difference from ingress-nginx |
+| --- | --- |
+${differingRows()}
 
 ## Unsupported access rules
 
@@ -55,13 +60,24 @@ with their equivalents.
 `;
 }
 
-function supportedRows(): string {
-  return ALL_ROWS.flatMap(({ name, nginx, isNginxOnly, description }) => {
-    if (!nginx) return [];
-    if (isNginxOnly) return [row(codeList(nginx.names), '', description)];
-    return [row(codeList(nginx.names), `[\`${name}\`](annotations.md#${name})`, nginx.difference ?? '')];
-  })
-    .sort()
+function isAlike({ name, nginx, isNginxOnly }: Annotation): boolean {
+  return !isNginxOnly && nginx?.difference === undefined && nginx?.names.join() === name;
+}
+
+function alikeNames(): string {
+  return codeList(ALL_ROWS.filter(isAlike).map(({ name }) => name));
+}
+
+function differingRows(): string {
+  return ALL_ROWS.filter((annotation) => !isAlike(annotation))
+    .flatMap(({ name, nginx, isNginxOnly, description }) => {
+      if (!nginx) return [];
+      if (isNginxOnly) return [row(codeList(nginx.names), description)];
+      const link = `(annotations.md#${name})`;
+      const names = codeList(nginx.names);
+      const title = nginx.names.join() === name ? `[${names}]${link}` : `${names} (here [\`${name}\`]${link})`;
+      return [row(title, nginx.difference ?? '')];
+    })
     .join('\n');
 }
 

@@ -9,7 +9,7 @@ import { generatedFiles } from './install-files.js';
 import { PROJECT_ROOT } from './paths.js';
 import { REASONS_PAGE, reasonsPage } from './reasons-page.js';
 import { SETTINGS_MODULE, settingsModule } from './settings-module.js';
-import { settingsPages } from './settings-pages.js';
+import { SETTINGS_PAGE, settingsPage } from './settings-page.js';
 import { VALUES_PAGE, valuesPage } from './values-page.js';
 
 function write(files: Readonly<Record<string, string>>): void {
@@ -20,7 +20,7 @@ function write(files: Readonly<Record<string, string>>): void {
 const settings = shippedSettings();
 write({ [SETTINGS_MODULE]: await settingsModule(settings) });
 write({
-  ...settingsPages(settings),
+  [SETTINGS_PAGE]: settingsPage(settings),
   ...generatedFiles(),
   [ANNOTATIONS_PAGE]: annotationsPage(),
   [COMPATIBILITY_PAGE]: compatibilityPage(),

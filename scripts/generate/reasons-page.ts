@@ -4,7 +4,8 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { PROJECT_ROOT } from './paths.js';
 
-const explanation = z.strictObject({ meaning: z.string().min(1), fix: z.string().min(1) });
+/** A fix is left out if it only says to undo the meaning, or to read the message. */
+const explanation = z.strictObject({ meaning: z.string().min(1), fix: z.string().min(1).optional() });
 const reasonTable = z.record(z.string(), explanation);
 type ReasonTable = z.infer<typeof reasonTable>;
 
@@ -23,7 +24,7 @@ A code such as \`refused\` or \`cold\` is the [verdict](verdicts.md) on a change
 
 ## Warnings
 
-Some of these faults also deny the change that adds them, with the code \`refused\`. Your own templates can add other reasons.
+The message names the object and the field to correct. Some of these faults also deny the change that adds them, with the code \`refused\`. Your own templates can add other reasons.
 
 ${topics.join('\n\n')}
 
@@ -36,7 +37,7 @@ ${table(REJECTIONS.denied)}
 
 ## Not judged
 
-rendergate could not reach a verdict. In a cluster, kubectl [retries](verdicts.md#not-judged), so you need the fix only if the error persists.
+rendergate could not reach a verdict. In a cluster, kubectl [retries](verdicts.md#what-clients-do), so you need the fix only if the error persists.
 
 ${table(REJECTIONS.unjudged)}
 `;
@@ -47,6 +48,8 @@ function readList(name: string): unknown {
 }
 
 function table(reasons: ReasonTable): string {
-  const rows = Object.entries(reasons).map(([reason, { meaning, fix }]) => `| \`${reason}\` | ${meaning} | ${fix} |`);
-  return ['| Reason | Meaning | Fix |', '| --- | --- | --- |', ...rows.sort()].join('\n');
+  const rows = Object.entries(reasons).map(
+    ([reason, { meaning, fix }]) => `| \`${reason}\` | ${fix === undefined ? meaning : `${meaning} ${fix}`} |`,
+  );
+  return ['| Reason | Meaning and fix |', '| --- | --- |', ...rows.sort()].join('\n');
 }

@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stringify } from 'yaml';
 import type * as z from 'zod';
 import { valueAt } from '../../src/config/schema/schema-issues.js';
 import { defaultValues, jsonSchemaOf, type ValueSchema } from '../../src/install/default-values.js';
-import { isEmpty } from '../../src/install/manifest.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
 import { PROJECT_ROOT } from './paths.js';
 
@@ -22,7 +20,7 @@ export function valuesPage(): string {
   return [page.slice(0, start) + START, valuesTable(valuesSchema, defaultValues()), page.slice(end)].join('\n\n');
 }
 
-/** One row for each described value. A description of a mapping covers the fields that have none. */
+/** One row for each described value that values.yaml lacks. A description of a mapping covers the fields that have none. */
 export function valuesTable(schema: z.ZodType, defaults: unknown): string {
   const rows = ({ description, properties }: ValueSchema, path: readonly string[], isCovered: boolean): string[] => {
     const name = path.join('.');
@@ -31,15 +29,8 @@ export function valuesTable(schema: z.ZodType, defaults: unknown): string {
     const fields = Object.entries(properties ?? {}).flatMap(([key, field]) =>
       rows(field, [...path, key], isCovered || description !== undefined),
     );
-    if (description === undefined) return fields;
-    const cells = [`\`${name}\``, fields.length > 0 ? '' : shown(valueAt(defaults, path)), description];
-    return [`| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`, ...fields];
+    if (description === undefined || valueAt(defaults, path) !== undefined) return fields;
+    return [`| \`${name}\` | ${description.replaceAll('|', '\\|')} |`, ...fields];
   };
-  return ['| Value | Default | Description |', '| --- | --- | --- |', ...rows(jsonSchemaOf(schema), [], false)].join(
-    '\n',
-  );
-}
-
-function shown(value: unknown): string {
-  return isEmpty(value) ? '' : `\`${stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim()}\``;
+  return ['| Value | Description |', '| --- | --- |', ...rows(jsonSchemaOf(schema), [], false)].join('\n');
 }

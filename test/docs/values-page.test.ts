@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { VALUES_PAGE, valuesPage, valuesTable } from '../../scripts/generate/values-page.js';
 import { read } from './pages.js';
 
-it(`${VALUES_PAGE} is up to date and describes every value (npm run manifests)`, () => {
+it(`${VALUES_PAGE} is up to date, and every value has a description (npm run manifests)`, () => {
   expect(read(VALUES_PAGE)).toBe(valuesPage());
 });
 
@@ -12,11 +12,9 @@ it('names a value without a description', () => {
   expect(() => valuesTable(schema, {})).toThrow('the value service.port has no description');
 });
 
-it('writes a described mapping as one row, with its default', () => {
+it('writes a described mapping as one row, unless values.yaml has it', () => {
   const schema = z.object({ ports: z.object({ http: z.int() }).describe('a | b') });
-  expect(
-    valuesTable(schema, { ports: { http: 80 } })
-      .split('\n')
-      .slice(2),
-  ).toEqual(['| `ports` | `{ http: 80 }` | a \\| b |']);
+  const rows = (defaults: object): string[] => valuesTable(schema, defaults).split('\n').slice(2);
+  expect(rows({})).toEqual(['| `ports` | a \\| b |']);
+  expect(rows({ ports: { http: 80 } })).toEqual([]);
 });

@@ -6,7 +6,6 @@ denied:
     fix: Follow the message's `fix:` line. It may name another object that the change would break.
   object:
     meaning: The object cannot be stored, for example because it is nested too deeply.
-    fix: Correct the object.
   too-slow:
     meaning: One of the object's own templates used more CPU time than `admission.renderTimeout`.
     fix: Split the object, or fix the template that the message names.
@@ -18,16 +17,12 @@ denied:
     fix: Change the object, or wait.
   config:
     meaning: A RenderConfig is invalid, or fails [its check](../guides/configure.md#checking-a-change).
-    fix: Correct the listed fields.
   malformed:
     meaning: The request is not a valid AdmissionReview.
-    fix: Check the client that sent it.
   request:
     meaning: The AdmissionReview does not describe a valid change.
-    fix: Check the client that sent it.
   invalid:
     meaning: In an offline command, the object does not match the schema of its kind.
-    fix: Correct the listed fields.
 
 unjudged:
   no-ingress-class:
@@ -68,7 +63,7 @@ unjudged:
     fix: Raise the [memory limit](../guides/sizing.md).
   checker-timeout:
     meaning: The check exceeded `check.timeout`.
-    fix: Raise it, or give the checker more CPU. See [slow reviews](../concepts/checks.md#slow-reviews).
+    fix: Raise it, or give the checker more CPU.
   audit-failed:
     meaning: The current configuration failed an [audit](../concepts/checks.md#the-audit) and is being repaired.
     fix: Retry. If it persists, look for `audit failed` in the log.
@@ -76,7 +71,7 @@ unjudged:
     meaning: The review's deadline passed, or the caller left, before the check ended.
     fix: Give the checker more CPU. See [check times](performance.md).
   checker-killed:
-    meaning: The check was killed, usually for memory, or it [crashed](check-scopes.md#crashes) for an unknown cause.
+    meaning: The check was killed, usually for memory, or it crashed for an unknown cause.
     fix: Raise `check.memory` if the message says so.
   checker-missing:
     meaning: The checker is unreachable, or its program was not found.

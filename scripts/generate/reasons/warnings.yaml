@@ -3,113 +3,82 @@
 Classes and parents:
   ClassMissing:
     meaning: The IngressClass or GatewayClass does not exist, so the object is not served.
-    fix: Create the class, or correct `ingressClassName` or `gatewayClassName`.
   NoClass:
-    meaning: The Ingress is not served. Either it names no class and the cluster has no default class, or its class annotation names a class that does not exist.
-    fix: Set `spec.ingressClassName` or the annotation to the class that the message names.
+    meaning: The Ingress names no class and the cluster has no default one, or its class annotation names a missing class.
   UnknownCompatibility:
     meaning: A compatibility annotation of the IngressClass has an unknown value.
-    fix: Use the value that the message names.
   InvalidParameters:
     meaning: A GatewayClass or Gateway has parameters that cannot be applied, such as a `parametersRef`.
-    fix: Remove the field that the message names. The operator's settings are in `extraContext.gateway`.
   GatewayMissing:
     meaning: The Gateway that a route or ListenerSet names does not exist.
-    fix: Create it, or correct the name and namespace in the reference.
   ListenerSetMissing:
     meaning: The ListenerSet in a route's `parentRefs` does not exist.
-    fix: Create it, or correct the name and namespace in the reference.
   ParentKindUnknown:
     meaning: The `kind` or `group` of a parent is misspelled.
-    fix: Use `Gateway` or `ListenerSet`, in the group `gateway.networking.k8s.io`.
   NoMatchingParent:
     meaning: The route's parent is not accepted, or has no listener with this `sectionName` and `port`.
-    fix: Correct `parentRefs`, or what the parent's status reports.
   NotAllowedByListeners:
     meaning: No listener allows the route's kind or namespace.
-    fix: Change the listener's `allowedRoutes`, or use a listener with the right protocol.
   NoMatchingListenerHostname:
     meaning: None of the route's hostnames matches that of a listener.
-    fix: Correct `spec.hostnames`, or add a listener.
   ListenerNotProgrammed:
     meaning: The route is attached to a listener that is not served.
-    fix: Correct what the parent's status reports.
   NotAllowed:
     meaning: The Gateway allows no ListenerSets from this namespace.
-    fix: Change the Gateway's `allowedListeners`.
   ParentNotAccepted:
     meaning: The ListenerSet's Gateway is not accepted.
-    fix: Correct what the Gateway's status reports.
   ParentNotProgrammed:
     meaning: The ListenerSet's Gateway has no address yet.
-    fix: Read the Gateway's status.
 
 Listeners and addresses:
   AddressNotAssigned:
-    meaning: The Gateway has no address yet, or rendergate has not yet changed the Gateway's Service to one that is reachable only inside the cluster.
+    meaning: The Gateway has no address yet.
     fix: Check the Service that the message names, and its load balancer. If the Gateway has no Service, set `extraContext.gateway.service.selector`.
   AddressNotUsable:
     meaning: The Gateway asks for an address that it cannot have.
-    fix: Change or remove it in `spec.addresses` or `spec.infrastructure.annotations`.
   UnsupportedAddress:
     meaning: An entry of the Gateway's `spec.addresses` is not supported.
-    fix: Change or remove the entry that the message names.
   HostnameConflict:
     meaning: Another listener has the same port and hostname, or another namespace owns the hostname.
-    fix: Use another hostname or port, or ask the owner to delegate the host.
   ProtocolConflict:
     meaning: Listeners on one port have protocols that cannot share it. A port that verifies client certificates takes only HTTPS.
-    fix: Use another port.
   PortUnavailable:
     meaning: The listener's port is taken, or no further port is available.
-    fix: Use another port, or one that the Gateway already has.
   HostServedByIngress:
-    meaning: On the shared Gateway, an Ingress has the same host as this route. The Ingress gets all requests for that host, and the route gets none.
+    meaning: On the shared Gateway, an Ingress has the same host as this route, and gets all its requests.
     fix: 'To move the host, give each of its Ingresses the annotation `rendergate.dev/prefer-routes: "true"`, or delete them.'
   HostServedOnHttps:
     meaning: On the shared Gateway, this route is attached only to port 80, and another route has the same host on port 443. Requests whose TLS has ended at a trusted proxy go to that other route.
     fix: Attach the route to the listener on port 443 too.
   NoSharedGateway:
     meaning: The Ingress has the annotation `prefer-routes`, but no Gateway is served on the ports of the Ingresses.
-    fix: Ask the operator to set `sharedGateway`, or remove the annotation.
   HostnameTaken:
     meaning: A listener of a ListenerSet gets requests that one of the Gateway's own listeners would otherwise get.
-    fix: If that is not intended, change the ListenerSet's hostname, or narrow the Gateway's `allowedListeners`.
   OverlappingHostnames:
     meaning: Two listeners with TLS on one port have overlapping hostnames, such as `*.example.com` and `shop.example.com`.
-    fix: If that is not intended, use distinct hostnames or ports.
   InvalidRouteKinds:
     meaning: "`allowedRoutes.kinds` has a kind that the listener does not support."
-    fix: Remove the kind, or change the listener's protocol.
   NoRoutesAllowed:
     meaning: "`allowedRoutes` has `from: Selector` but no selector, so no route can attach."
-    fix: Add the selector.
   NoListenersAllowed:
     meaning: "`allowedListeners` has `from: Selector` but no selector, so no ListenerSet can attach."
-    fix: Add the selector.
   TooManyListeners:
     meaning: The Gateway has reached its limit on listeners, and the ListenerSet's namespace already has its share of them.
-    fix: Use fewer listeners, or another Gateway.
   ListenersNotValid:
     meaning: Some or all listeners are invalid.
     fix: Correct what `status.listeners` reports.
   ListenersNotResolved:
     meaning: Some listeners have invalid references.
-    fix: Correct what `status.listeners` reports.
   LabelIgnored:
     meaning: A label in `spec.infrastructure` is not copied to the Gateway's Service.
-    fix: Correct or remove the label.
   UnsupportedProtocol:
     meaning: A listener's `protocol`, such as UDP, or a Service port's `appProtocol` is not supported.
-    fix: Use one that the message names. Expose UDP with a Service.
 
 Hosts and paths:
   RouteTaken:
     meaning: Another object serves the same host and path, or the same match.
-    fix: Change the host or path, or remove one of the two.
   TrafficTaken:
     meaning: A change gave requests that this object served to another object.
-    fix: If that is not intended, change the hosts or paths of the other object.
   HostNotOwned:
     meaning: With [host ownership](../guides/host-ownership.md), this namespace does not own the host, so the object gets no requests for that host.
     fix: Use another host, or send its owner the command in the message.
@@ -118,25 +87,19 @@ Hosts and paths:
     fix: Write it like `shop.example.com/blog=marketing`, in the owner's namespace.
   HostnameShadowed:
     meaning: Requests for one of the route's hostnames go to a more specific listener.
-    fix: Attach the route to that listener.
   AliasIgnored:
     meaning: "`server-alias` or `from-to-www-redirect` has no effect. The Ingress has no rule with a suitable host, or another Ingress already serves the additional name."
-    fix: Add a rule with an exact host, or remove the name from one Ingress.
   PathGivenTwice:
     meaning: An Ingress lists the same host and path twice. The first is used.
-    fix: Remove one.
   PathIsLiteral:
     meaning: A path such as `/api/.*` looks like a regular expression, but is matched literally.
     fix: "Use `/api` with `pathType: Prefix`, or set `use-regex`."
   PathsStayLiteral:
     meaning: In ingress-nginx, another Ingress would turn this host's paths into regular expressions. Here they stay literal.
-    fix: Set `use-regex` on this Ingress if it relies on that.
   PathParameterIgnored:
     meaning: A path has a `;`. The text from there to the next `/` is ignored.
-    fix: Remove that text.
   GroupMissing:
     meaning: "`rewrite-target` uses a group, such as `$2`, that the path lacks, so it is empty."
-    fix: Add the group to the path, or correct the number.
   RewriteLeavesRoute:
     meaning: A snippet's `rewrite` can produce a path that belongs to another Ingress or Service, or that has no route. Such requests get a 403.
     fix: Use a redirect, or `break` in a `configuration-snippet`.
@@ -145,24 +108,18 @@ Hosts and paths:
     fix: Give the Ingress a rule with an exact host and the path `/`. No older Ingress may serve that host and path.
   PassthroughHidesPaths:
     meaning: One Ingress has `ssl-passthrough` for a host, so another Ingress with the same host gets no HTTPS requests.
-    fix: Give one of the two Ingresses another host.
   CanaryWithoutMain:
     meaning: A canary needs a main Ingress with the same host and path in its namespace, and there is none.
-    fix: Give the canary the host and path of the main Ingress.
   CanaryTaken:
     meaning: The path already has a canary.
-    fix: Remove one of the two.
   CanarySettingIgnored:
-    meaning: A canary Ingress uses the settings of the main Ingress, not its own. The canary gets no requests at all if it has an access rule that the main Ingress lacks, or if its `canary-by-header` names a header that the authentication service sets.
-    fix: Move the annotation to the main Ingress, or select the canary with another header.
+    meaning: A canary uses the settings of the main Ingress. It gets no requests if it has an access rule that the main Ingress lacks, or is selected by a header that the authentication service sets.
 
 Services and endpoints:
   ServiceMissing:
     meaning: The Service does not exist, so requests get a 503. A missing `default-backend` is ignored.
-    fix: Create it, or correct the name.
   PortMissing:
     meaning: The Service has no such TCP port, so requests get a 503.
-    fix: Use the name or number of one of its ports.
   EndpointsUnusable:
     meaning: "The Service has endpoints that can never be used: their `addressType` is `FQDN`, or none has the Service's port. Without other endpoints, requests get a 503."
     fix: List IP addresses, and name the slice's ports like the Service's. With a selector, correct `targetPort`.
@@ -171,52 +128,38 @@ Services and endpoints:
     fix: Use the port's name.
   BackendIgnored:
     meaning: A backend of an Ingress lacks a valid Service name or port.
-    fix: Set `service.name` and `service.port`.
   BackendNotFound:
     meaning: A route refers to a Service or port that does not exist.
-    fix: Create the Service, or correct the reference.
   NoBackend:
     meaning: A route's rule has no backend with a weight above 0, and no redirect.
-    fix: Add one to `backendRefs`.
   InvalidKind:
     meaning: A reference names an unsupported kind, a route has an `ExtensionRef` filter, or a route names an ExternalName Service and the operator does not allow that.
-    fix: Use a Service with endpoints as a backend, and a ConfigMap or Secret as a CA. Remove any `ExtensionRef` filter.
   RefNotPermitted:
     meaning: No ReferenceGrant allows this reference to another namespace.
-    fix: Add one in the namespace of the Service, Secret or ConfigMap.
   DestinationRefused:
     meaning: The Service leads to a destination that the operator does not allow, or to a Service that another namespace serves only behind access rules. Requests get a 503.
     fix: Use a Service with a selector, ask that namespace for a ReferenceGrant, or ask the operator to change `extraContext.destinations`.
   ExternalNameAddress:
     meaning: "`externalName` is an IP address that is not allowed, so requests get a 503."
-    fix: Use a DNS name.
   ExternalNameLocal:
     meaning: "`externalName` is `localhost` or a name below it, so requests get a 503."
-    fix: Use the application's DNS name.
   ExternalNameUnusable:
     meaning: "`externalName` is no valid DNS name, or the port has no number, so requests get a 503."
-    fix: Correct the name, and give a port number.
   ExternalNameUnqualified:
     meaning: "`externalName` has no domain."
-    fix: Write `NAME.NAMESPACE.svc`.
   ExternalNameAmbiguous:
     meaning: As in ingress-nginx, an `externalName` such as `web.shop` means a Service of the cluster.
     fix: Append `.svc`, or `.` for a public name.
   NoClusterIp:
     meaning: "`service-upstream` asks for the Service's cluster IP, but the Service has none. Requests go to the Service's endpoints instead."
-    fix: Remove `service-upstream`, or use a Service that is not headless.
   TooManyEndpoints:
     meaning: Together, the object's Services have too many endpoints, so HAProxy uses only some endpoints of each Service.
-    fix: Split the object.
   BalancingNotShared:
     meaning: "`rendergate migrate` found two Ingresses that balance one Service differently, so a client can reach two Pods."
-    fix: Give both the same affinity or hash settings.
   ZoneHintsIgnored:
     meaning: Requests go to all zones, because another setting, such as affinity, chooses the endpoint.
-    fix: Remove the setting that the message names, or the Service's zone hints.
   ZoneWithoutProxy:
     meaning: Endpoints get no requests, because no proxy runs in their zone.
-    fix: Run a proxy there, or turn off the Service's zone hints.
 
 Certificates:
   SecretMissing:
@@ -227,155 +170,113 @@ Certificates:
     fix: Name a Secret of this namespace, without the namespace.
   SecretUnusable:
     meaning: The TLS Secret of an Ingress has no usable certificate and key.
-    fix: Store a matching pair, as PEM, in `tls.crt` and `tls.key`.
   SecretDamaged:
     meaning: A Secret that an annotation names has a damaged file.
-    fix: Repair the Secret as the message says.
   NoTlsHost:
     meaning: An entry of `spec.tls` has no `hosts`, and no rule of the Ingress has a host either.
-    fix: Add `hosts`.
   NoTlsSecret:
     meaning: An entry of `spec.tls` has no `secretName`, and there is no default certificate.
-    fix: Add `secretName`.
   InvalidCertificateRef:
     meaning: A listener's `tls.certificateRefs` is empty, or names no usable Secret.
-    fix: Name a Secret with a valid `tls.crt` and `tls.key`.
   DefaultCertificateUsed:
     meaning: The Secret is missing or does not cover a host, but the default certificate covers it.
-    fix: Provide the certificate, or remove `secretName` to keep the default.
   CertificateNameMismatch:
     meaning: The certificate does not cover the host.
-    fix: Reissue it, or correct `spec.tls` or `certificateRefs`.
   CertificateExpired:
     meaning: The certificate has expired, or an issuer that [clients need](tls.md#expiry).
-    fix: Renew it, or replace that issuer in `tls.crt`.
   CertificateNotYetValid:
     meaning: The certificate's validity starts in the future.
-    fix: Wait, or check the clock of its issuer.
   CertificateChainDefect:
     meaning: A certificate in the chain is not valid PEM, or is too weak.
-    fix: Replace the one that the message names.
   CertificateChainOrder:
     meaning: The chain in `tls.crt` is in the wrong order.
-    fix: Follow each certificate with its issuer.
   CertificateIssuerMissing:
     meaning: "`tls.crt` lacks the issuer of its certificate, so clients may reject it."
-    fix: Append the intermediate certificate.
   CertificateWithoutNames:
     meaning: The certificate has no subject alternative name. curl accepts its common name, but browsers and Go clients do not.
-    fix: Issue it with the host as an alternative name.
   CertificateUnusable:
     meaning: A Secret that is in use has no usable certificate and key.
-    fix: Store a matching pair, as PEM, in `tls.crt` and `tls.key`.
   CertificateTaken:
     meaning: The host already uses the certificate of another Ingress.
-    fix: Use the same Secret in both, or remove the host from one `spec.tls`.
   CertificateUnused:
     meaning: Another certificate takes precedence, so this Secret is not used for the host or port.
-    fix: Remove one of the two references.
   WildcardNotOwned:
     meaning: "`spec.tls` lists a wildcard host that this namespace does not own, so the certificate is used only for the hosts in this Ingress's rules."
-    fix: List those hosts in `spec.tls` in place of the wildcard.
   WildcardTooWide:
     meaning: Too many hosts are served with one wildcard certificate, or are exceptions from it. Some of those hosts get another certificate than intended.
     fix: Give the Ingresses of those hosts a `tls` entry, and list hosts in place of the wildcard.
   RedirectWithoutCertificate:
     meaning: "`ssl-redirect` is on for a host without a certificate."
-    fix: Add the host to `spec.tls`, or turn the redirect off.
   HostNotRedirected:
     meaning: "`rendergate migrate` found a host that neither `spec.tls` nor the default certificate covers, so it is not redirected to HTTPS."
-    fix: List it in a `tls` entry.
 
 Client certificates and TLS to backends:
   ClientAuthWithoutTls:
     meaning: "`auth-tls-secret` is set for a rule without a host or certificate, so requests get a 403."
-    fix: Give each rule a host with a certificate.
   ClientAuthNotInherited:
     meaning: An Ingress in another namespace requires client certificates on this host. That requirement does not protect the paths of this Ingress.
-    fix: If these paths need client certificates too, set `auth-tls-secret` on this Ingress.
   ClientCaTaken:
     meaning: Another Ingress already sets a different client CA for this host, or only another namespace may set the host's client CA. Requests to this Ingress get a 403.
-    fix: Use one `auth-tls-secret` for the host, or another host.
   ClientCaUnusable:
     meaning: The Secret of `auth-tls-secret` is missing, or its CA or CRL is unusable. Requests get a 403.
-    fix: Store the CA in its `ca.crt`, repair `ca.crl`, or correct the name.
   VerifyDepthIgnored:
     meaning: "`auth-tls-verify-depth` is not enforced."
     fix: Set a path length in the CA certificate.
   InsecureFrontendValidationMode:
     meaning: The Gateway has `AllowInsecureFallback`, so it accepts clients without a valid certificate.
-    fix: Use `AllowValidOnly`, unless the application checks its clients.
   CaIncomplete:
     meaning: A CA bundle contains no CA certificate, or a bundle for verifying clients has an intermediate CA without its root CA. Verification fails in both cases.
     fix: Store the issuing CA and its root in `ca.crt`.
   InvalidCACertificateKind:
     meaning: An entry of the Gateway's `caCertificateRefs` has an unsupported kind.
-    fix: Use a ConfigMap or a Secret.
   InvalidCACertificateRef:
     meaning: An entry of `caCertificateRefs` is missing, or has no usable CA.
-    fix: Store the CA in its `ca.crt`, or correct the name.
   NoValidCACertificate:
     meaning: None of the CAs in `caCertificateRefs` is usable. For a Gateway, the port is closed. For a BackendTLSPolicy, requests to its Services get a 500.
-    fix: Correct `caCertificateRefs`.
   BackendSecretUnusable:
     meaning: The Secret for an Ingress's TLS to its backend is missing or unusable, so requests get a 503.
-    fix: Create or repair the Secret that the message names.
   InvalidBackendTLSPolicy:
     meaning: The Service's BackendTLSPolicy cannot be enforced, so requests get a 500.
     fix: Correct what the policy's status reports.
   InvalidClientCertificateRef:
-    meaning: The client certificate that the Gateway presents to backends is unusable. Or a route is attached to several Gateways with such certificates, and is too large to be served with all of them.
-    fix: Correct `spec.tls.backend.clientCertificateRef`, or split the route.
+    meaning: The Gateway's client certificate for backends is unusable, or a route is too large to be served with those of all its Gateways.
   TargetNotFound:
     meaning: A BackendTLSPolicy names a Service or port that does not exist.
     fix: Correct `targetRefs`. `sectionName` is the name of a port.
   Conflicted:
     meaning: Another BackendTLSPolicy applies to the Service instead.
-    fix: Remove the target from one of them.
   TooManyAncestors:
     meaning: A BackendTLSPolicy applies to more Gateways than the 16 that its status can list.
-    fix: To see every Gateway in a status, use a separate policy for each Service, or fewer Gateways.
 
 Access rules and limits:
   AccessRuleNotEnforced:
     meaning: An access rule is invalid, misspelled or unsupported, so requests are refused.
-    fix: Correct the rule, or replace it with a supported one.
   AccessRuleIgnored:
     meaning: Another controller's access rule is not enforced, and requests pass without it.
-    fix: Replace it with a supported [access rule](access.md).
   AccessRuleConflict:
     meaning: A route needs a password and its Gateway or ListenerSet needs a bearer token, or the other way round. A request has only one `Authorization` header, so every request gets a 401.
     fix: Remove one of the two rules, or use a [provider that reads the token from a cookie or another header](jwt-providers.md).
   HostUnprotected:
     meaning: "[`requiredProtection`](../guides/required-protection.md) lists the host, and the route has no access rule, so the proxy refuses its requests."
-    fix: Give the route or its Gateway an access rule, or ask the operator for an exception.
   AuthSecretMissing:
     meaning: The Secret of `auth-secret` does not exist, so requests get a 403.
-    fix: Create it, or correct the name.
   AuthUserSkipped:
     meaning: A line of the Secret of `auth-secret` is unusable or over a limit, so its user gets a 401. The other users can log in.
-    fix: Correct or remove the line that the message names.
   InvalidAuthSecret:
     meaning: The passwords or keys for a route's authentication are missing or unusable, so requests get a 403.
-    fix: Create or repair what the message names.
   AuthServiceMissing:
     meaning: The Service in `auth-url` does not exist, so requests get a 500.
-    fix: Create it, or correct the URL.
   DeniedPathOpen:
     meaning: This Ingress denies a path, but another Ingress can serve requests for that path.
-    fix: Change the paths of the other Ingress, or restrict access there too.
   KeyIgnored:
     meaning: The Secret of `jwt-secret` has keys that are not used.
-    fix: Remove them.
   LiteralWildcard:
     meaning: The value of a required JWT claim contains `*`. That character is compared literally, and is not a wildcard.
     fix: "Write `{\"prefix\": \"team-\"}` in place of `team-*`, or list the values."
   NetworkHasHostBits:
     meaning: A network such as `203.0.113.7/2` has bits set after its prefix. It covers the whole network, not that address.
-    fix: Correct the prefix length, or write the network's first address.
   RateLimitKeyUnused:
     meaning: A rate limit by key does not work as written. It counts client addresses in place of keys, or does not apply to clients with certificates.
-    fix: "Set what the message names: `rate-limit-key`, token verification or `rate-limit-shared`."
   RateLimitNotShared:
     meaning: Each proxy counts separately, because Lua is off or the port for shared limits is taken.
     fix: Ask the operator to set `extraContext.lua` or `extraContext.sharedLimits.port`.
@@ -389,25 +290,20 @@ Annotations and fields:
     fix: Use `ReplacePrefixMatch`, or the annotation `path-rewrite`, `request-headers` or `response-headers`.
   UnknownAnnotation:
     meaning: A stored object has an annotation with the prefix `rendergate.dev/` and an unknown name. A new one is denied.
-    fix: Use a name from [Annotations](annotations.md).
   ForeignAnnotation:
     meaning: An annotation of another controller is ignored.
     fix: Use the replacement that the message names, or turn on [ingress-nginx compatibility](ingress-nginx.md).
   AnnotationIgnored:
     meaning: An annotation has no effect. For example, it is on a Service, or needs another annotation.
-    fix: Move, complete or remove it as the message says.
   AnnotationOverridden:
     meaning: Two annotations give one setting different values.
-    fix: Remove the overridden one.
   AnnotationDiffers:
     meaning: An annotation works differently than in ingress-nginx.
-    fix: Check that the application does not rely on what the message describes.
   TimeoutWithoutUnit:
     meaning: A timeout such as `30` has no unit, so it is 30 ms.
     fix: Write `30s`.
   TimeoutTooLong:
     meaning: A timeout is reduced to HAProxy's limit.
-    fix: Use at most the value in the message.
   UnknownAlgorithm:
     meaning: ingress-nginx's `load-balance` has an unknown value, which works as `round_robin`.
     fix: Use `round_robin` or `ewma`.
@@ -416,46 +312,33 @@ Annotations and fields:
     fix: Ask the operator to raise `tune.bufsize` in `extraContext.global`.
   ErrorPagesLimited:
     meaning: "`custom-http-errors` does not replace a status that HAProxy itself sends."
-    fix: Remove the status from the list, unless the application sends it too.
   RedirectNotRewritten:
     meaning: Only one of `proxy-redirect-from` and `proxy-redirect-to` is set.
-    fix: Set both.
   HeaderOverridden:
     meaning: '`rendergate migrate` found that the chart values override a header that a snippet sets.'
-    fix: Set the header in only one of the two.
   CheckFailed:
     meaning: '`rendergate migrate` found an Ingress that would be refused, with no single field at fault.'
-    fix: Correct what the message names.
   ServerSnippetIgnored:
     meaning: The host already has the `server-snippet` of another Ingress.
-    fix: Keep one snippet for the host.
   ServerSnippetUnsupported:
     meaning: The host has a `server-snippet` that cannot be enforced, so requests are refused.
-    fix: Correct or remove that snippet.
   LocationWithoutService:
     meaning: As in ingress-nginx, a `location` in a snippet does not forward requests to a Service. So even the clients that it allows are refused.
     fix: Give the path its own Ingress.
   FieldIgnored:
     meaning: A Gateway API field has no effect, or not its full one. The object is still served.
-    fix: Remove the field.
   UnsupportedValue:
     meaning: A rule or listener has a value that cannot be applied.
-    fix: Correct the field that the message names.
   IncompatibleFilters:
     meaning: A rule repeats a filter, or has both `URLRewrite` and `RequestRedirect`.
-    fix: Remove one.
   MirrorIgnored:
     meaning: A rule redirects, and redirected requests are not mirrored.
-    fix: Remove the `RequestMirror` filter.
   RuleNameRepeated:
     meaning: Two rules of a route have the same name.
-    fix: Rename one.
   LimitExceeded:
     meaning: The object exceeds a limit, for example on paths or regular expressions. The message gives the effect.
-    fix: Simplify or split the object.
   Invalid:
     meaning: A Gateway API object or RenderConfig has an invalid field, or is quarantined.
-    fix: Correct what the message or the object's Events name.
 
 The controller:
   Denied:
@@ -469,28 +352,21 @@ The controller:
     fix: Run `rendergate status`, and correct the object or setting that it names.
   NotDeployed:
     meaning: The configuration passed its check, but could not be deployed.
-    fix: Read the cause in the Event and in rendergate's log.
   Pending:
     meaning: A Gateway's configuration could not be deployed, or a RenderConfig is still being tried.
-    fix: If it persists, read the Events and rendergate's log.
   ResourceNotApplied:
     meaning: An object that rendergate creates, such as a Gateway's Service, could not be applied.
-    fix: Remove the cause in the message, such as a quota or a missing permission.
   StatusConflict:
-    meaning: Another client changed the object's status, and rendergate restored it. For the next minute, rendergate restores only fields that nobody has set.
+    meaning: Another client changed the object's status, and rendergate restored it.
     fix: Check that no second controller serves the same class.
   ConfigRejected:
     meaning: A changed configuration file was rejected.
-    fix: Correct the fields that the message names.
   Refused:
     meaning: A RenderConfig is well-formed, but failed its render or check.
-    fix: Correct the setting or template that the message names.
   NotYet:
     meaning: A RenderConfig cannot be used yet, and rendergate keeps trying.
-    fix: Remove the cause that the message names, such as an unreachable checker.
   Unnamed:
     meaning: One of your templates gave an Event a reason without letters or digits.
     fix: Pass a name such as `TeamMissing` to `event()`.
   MoreEvents:
     meaning: An object has more warnings than are reported at once.
-    fix: Fix the reported ones to see the rest.

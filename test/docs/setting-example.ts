@@ -1,4 +1,4 @@
-// The chart values that show the use of one setting.
+// The chart values that set one setting to its example.
 import { merge } from '../../src/config/extends/merge.js';
 import { entryOf, fieldOf, type SettingSchema } from '../../src/config/settings/setting-schema.js';
 import { switchRules } from '../../src/config/settings/switches.js';
@@ -21,17 +21,10 @@ function valueAtPath(schema: SettingSchema, path: readonly string[], chosen?: un
 
   // The mapping's own example has a name for the entry, and its required fields.
   const [key = '', entry] = Object.entries(exampleOf(schema) as Mapping)[0] ?? [];
-  const entrySchema = entryOf(schema) ?? {};
-  const isRequired = entrySchema.required?.includes(rest[0] ?? '') === true;
-  return { [key]: isRequired ? entry : merge(entry, valueAtPath(entrySchema, rest)) };
+  return { [key]: merge(entry, valueAtPath(entryOf(schema) ?? {}, rest)) };
 }
 
-/** Where the schema offers a choice, it is not the default. */
-function exampleOf(schema: SettingSchema): unknown {
-  const byDefault = schema.default ?? schema['x-implied'];
-  if (schema.examples !== undefined) return schema.examples[0];
-  if (schema.enum !== undefined) return schema.enum.find((choice) => choice !== byDefault);
-  if (schema.type === 'boolean') return byDefault !== true;
-  const [first] = Object.entries(schema.properties ?? {});
-  return first === undefined ? byDefault : { [first[0]]: exampleOf(first[1]) };
+/** A switch without an example is turned on. */
+function exampleOf({ examples }: SettingSchema): unknown {
+  return examples?.[0] ?? true;
 }
