@@ -93,32 +93,46 @@ declare module 'rendergate' {
       host: string;
       secret: string;
       rank?: string | undefined;
+      /** The hosts that it covers, if it is also served for others, as a default certificate is. */
       names?: string[] | undefined;
+      /** `{}` if it has expired, or `{ validFrom }` in milliseconds if it is not valid yet. Its routes then fail. */
       outOfDate?: { validFrom?: number } | undefined;
     }): void;
     route(record: TrafficRoute): void;
     backend(record: TrafficBackend): void;
     canary(record: RoutePlace & { service: string; when: string; backend?: string | undefined }): void;
+    /** A cause of failures that no other object can repair. An update that adds one is denied if working requests start to fail. */
     fault(record: TrafficFault): void;
+    /** The entry points in `to` get the requests for `host`, unless a listener names it at least as specifically. The host `*` takes those without a route, and no other handoff applies without it. */
     handoff(record: {
       entryPoint: string;
       host: string;
+      /** Only this path is taken, but from any listener. */
       path?: string | undefined;
+      /** The path is taken only on a port where the listener with this table gets the host. */
       table?: string | undefined;
       to: Record<'http' | 'https', string>;
+      /** On the handoff of `*`: requests can reach the HTTPS entry point without a certificate. */
       isOffloaded?: boolean | undefined;
     }): void;
+    /** Keeps a host for `namespaces`. Without them, it cancels the reservation of a broader wildcard. */
     reservation(record: { host: string; namespaces?: string[] | undefined }): void;
   }
 
   interface TrafficListener {
     entryPoint: string;
     host: string;
+    /** A request that no route of this table matches gets a 404, and tries no other listener. */
     table: string;
+    /** Its wildcard covers one label, and not any number. */
     isSingleLabel?: boolean | undefined;
+    /** It forwards whole connections, so it needs no certificate, and closes a connection without a route. */
     isStream?: boolean | undefined;
+    /** Its hosts that have a certificate are served over HTTP/3 too. */
     hasHttp3?: boolean | undefined;
+    /** Routes see this host instead. */
     aliasOf?: string | undefined;
+    /** For an alias, this replaces the `requests` of a backend's refusal. */
     refused?: RefusedRequests[] | undefined;
     scheme?: 'http' | 'https' | undefined;
     port?: number | undefined;
@@ -130,14 +144,19 @@ declare module 'rendergate' {
 
   interface RoutePlace {
     entryPoint: string;
+    /** A route without a table needs no listener. */
     table?: string | undefined;
     host: string;
+    /** In the form of `pathKey`. A `prefix` ends in `/`. */
     path: string;
+    /** A `string-prefix` also matches within an element, and `default` matches last. */
     pathType: 'exact' | 'prefix' | 'string-prefix' | 'regex' | 'default';
   }
 
   interface TrafficRoute extends RoutePlace {
+    /** Replaces `host` in the order of routes, which is that of Gateway API. */
     precedenceHost?: string | undefined;
+    /** Matches the start of the decoded path in any case, or with `isWhole` the whole path in its case. Every match starts with `prefix`. It is ordered like a prefix of its `length`. */
     regex?: { source: string; prefix: string; isWhole?: boolean; length?: number } | undefined;
     method?: string | undefined;
     headers?: { name: string; value: string; isRegex?: boolean | undefined }[] | undefined;
@@ -145,12 +164,19 @@ declare module 'rendergate' {
     rank?: string | undefined;
     field?: string | undefined;
     backends: { name: string; weight?: number | undefined; failure?: TrafficFailure | undefined }[];
+    /** The requests that it takes from others cause no warning. */
     isExpected?: boolean | undefined;
+    /** A setting asks for it, so a change that leaves its requests without a route gets a warning. */
     isRequired?: boolean | undefined;
+    /** It fails unless a certificate covers its host. */
     needsTls?: boolean | undefined;
+    /** Another object has the same match, so it is only listed, and takes no requests. */
     isShadowed?: boolean | undefined;
+    /** It answers 404 unless a rule of its backend answers first. Its changes have only the type `action`. */
     isUnrouted?: boolean | undefined;
+    /** It takes no request whose host has a more specific reservation for other namespaces. */
     skipsReservedHosts?: boolean | undefined;
+    /** Its entry point is not public. Replacing it with a route without this mark is the impact `exposed`. */
     isInternal?: boolean | undefined;
   }
 
@@ -160,16 +186,21 @@ declare module 'rendergate' {
     section?: string | undefined;
     service?: string | undefined;
     access?: AccessRule[] | undefined;
+    /** Redirects and rewrites. */
     actions?: TrafficAction[] | undefined;
+    /** If all backends of a route have this, it answers its CORS preflights with a 204. */
     answersPreflights?: boolean | undefined;
     failure?: TrafficFailure | undefined;
+    /** Answers some requests with a 403, as required protection does. */
     refusal?: TrafficRefusal | undefined;
   }
 
   interface TrafficRefusal {
     cause: string;
     fix?: string | undefined;
+    /** The first entry that includes a request decides. */
     requests: RefusedRequests[];
+    /** The routes with one of these hosts are not refused. Nor are listeners with an access rule. */
     skipsHosts?: string[] | undefined;
   }
 
@@ -181,11 +212,16 @@ declare module 'rendergate' {
 
   interface AccessRule {
     type: string;
+    /** The object that has the rule, if that is not the route's own. */
     parent?: string | undefined;
+    /** It can admit anyone, so it does not make a host private. */
     isPartial?: boolean | undefined;
+    /** Restricts it to the decoded paths that this matches as a whole. */
     pathRegex?: string | undefined;
+    /** `pathRegex` is also tried on the other readings of a path, such as one that is cut at its first `;`. */
     hasOtherReadings?: boolean | undefined;
     values?: string[] | undefined;
+    /** Says that `values` are networks. */
     sources?: 'allow' | 'deny' | undefined;
     status?: number | undefined;
     hosts?: string[] | undefined;
@@ -193,23 +229,30 @@ declare module 'rendergate' {
 
   interface TrafficAction {
     description: string;
+    /** Answers the request. */
     status?: number | undefined;
+    /** The URL of a redirect, with NGINX's variables. If it reaches the same rule, the rule fails. */
     location?: string | undefined;
     scheme?: 'http' | 'https' | undefined;
     hosts?: string[] | undefined;
     path?: string | undefined;
     pathRegex?: string | undefined;
     hasOtherReadings?: boolean | undefined;
+    /** A regular expression for the `METHOD TARGET` of the requests that skip it. */
     except?: string | undefined;
+    /** It answers before the access rules. */
     isPublic?: boolean | undefined;
     requestHosts?: string[] | undefined;
+    /** It does not apply to a `default` route. */
     skipsDefaultRoute?: boolean | undefined;
   }
 
   interface TrafficFailure {
+    /** Without it, the connection is refused. */
     status?: number | undefined;
     cause: string;
     fix?: string | undefined;
+    /** The cause is an object that does not exist. */
     isMissing?: boolean | undefined;
   }
 
@@ -217,7 +260,9 @@ declare module 'rendergate' {
     field: string;
     cause: string;
     fix?: string | undefined;
+    /** Only routes and listeners whose `field` is within this one count. */
     scope?: string | undefined;
+    /** The update is also denied if routes within `scope` disappear. */
     omitsRoutes?: boolean | undefined;
   }
 
