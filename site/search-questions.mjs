@@ -1,11 +1,7 @@
 // What users ask in the issue trackers of ingress controllers, reworded. Each question lists the sections that answer
 // it, as PAGE#HEADING below docs/. The choice of these sections is model-labelled.
 
-const STATIC_ADDRESS = [
-  'guides/integrations#use-a-static-ip-address',
-  'guides/integrations#a-cloud-load-balancer',
-  'reference/gateway-api#requested-addresses',
-];
+const STATIC_ADDRESS = ['guides/integrations#use-a-static-ip-address', 'reference/gateway-api#requested-addresses'];
 const CLIENT_ADDRESS = [
   'guides/troubleshooting#the-client-ip-address-is-wrong-or-always-127001',
   'reference/routing#client-address',
@@ -56,17 +52,11 @@ export const QUESTIONS = [
       'tasks/headers#add-security-headers-to-responses',
       'reference/snippets#headers',
       'reference/annotations#response-headers',
-      'reference/settings#responseheaders',
     ],
   },
   {
     question: 'turn on HSTS',
-    answers: [
-      'tasks/headers#enable-hsts',
-      'reference/annotations#hsts',
-      'reference/settings#hsts',
-      'reference/settings#hstsenabled',
-    ],
+    answers: ['tasks/headers#enable-hsts', 'reference/annotations#hsts', 'reference/settings#hsts'],
   },
   {
     question: 'bad gateway while pods are replaced',
@@ -106,15 +96,11 @@ export const QUESTIONS = [
       'reference/backends#cookie-affinity',
     ],
   },
-  { question: 'turn off old TLS versions', answers: [...TLS_VERSIONS, 'reference/settings#tlsprofileminversion'] },
-  { question: 'allow only strong ciphers', answers: [...TLS_VERSIONS, 'reference/settings#tlsprofileciphers'] },
+  { question: 'turn off old TLS versions', answers: TLS_VERSIONS },
+  { question: 'allow only strong ciphers', answers: TLS_VERSIONS },
   {
     question: 'change the format of the access log',
-    answers: [
-      'reference/access-log#formats',
-      'reference/access-log#your-own-line',
-      'reference/settings#accesslogformat',
-    ],
+    answers: ['reference/access-log#formats', 'reference/access-log#your-own-line'],
   },
   {
     question: 'controller pod runs out of memory',

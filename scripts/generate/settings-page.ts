@@ -21,8 +21,8 @@ const HEADINGS: Readonly<Record<string, string>> = {
   keepRateLimits: 'HAProxy',
 };
 
-/** The schema's example of this setting names a file, so it does not work alone. */
-const NEEDS_A_FILE = 'externalAuth.caFile';
+/** The schema's examples of these settings need a file or another setting, so they do not work alone. */
+const INCOMPLETE_EXAMPLES = new Set(['externalAuth.caFile', 'accessLog.fields']);
 
 interface Setting {
   /** `*` stands for an entry of a mapping. */
@@ -71,7 +71,7 @@ function nameOf({ path }: Setting): string {
 }
 
 function exampleOf(setting: Setting): unknown {
-  return nameOf(setting) === NEEDS_A_FILE ? undefined : setting.schema.examples?.[0];
+  return INCOMPLETE_EXAMPLES.has(nameOf(setting)) ? undefined : setting.schema.examples?.[0];
 }
 
 function rowOf(setting: Setting): string {
