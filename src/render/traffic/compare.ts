@@ -16,7 +16,7 @@ import {
   type Sides,
   workingShare,
 } from './losses.js';
-import { byPrecedence, type Requests, type Resolution, type Route, Router, sameMatch, samePath } from './router.js';
+import { byPrecedence, type Requests, type Resolution, type Route, Router, sameMatch } from './router.js';
 import { certifiedExample, comparedAs, withSamePorts } from './shared-ports.js';
 import { type SearchResult, type Spend, withinSteps } from './step-limit.js';
 import { type Difference, first, matchKey, scan, type TrafficDiff } from './traffic-index.js';
@@ -89,11 +89,27 @@ function* compare(
     !isServedOnly &&
     workingShare(after, requests, answerOf(kinds, after, requests, routed(after.resolve(requests)))) === 1;
   const allChangesOf = (requests: Requests): readonly TrafficChange[] =>
-    comparedAs(requests, before, after, isNewHost).flatMap(changesOf);
+    comparedAs(requests, before, after, isNewHost).flatMap((one) => changesOf(underOneName(one, [before, after])));
   for (const part of [differences.filter(isUrgent), differences.filter((one) => !isUrgent(one))]) {
     for (const requests of directRequests(part, before, after)) yield allChangesOf(requests);
     for (const requests of indirectRequests(part, before, after)) yield allChangesOf(requests);
   }
+}
+
+/** A default route and the prefix `/` name the same requests, unless a regular expression tells them apart. */
+function underOneName(requests: Requests, routers: readonly Router[]): Requests {
+  if (requests.pathType !== 'default') return requests;
+  const root = asPrefix(requests);
+  return routers.every((router) => router.resolve(root).route === router.resolve(requests).route) ? root : requests;
+}
+
+function asPrefix(requests: Requests): Requests {
+  return requests.pathType === 'default' ? { ...requests, pathType: 'prefix' } : requests;
+}
+
+/** Whether a route has just the path and the conditions of these requests, for whichever host. */
+function isRouteFor(route: Requests, requests: Requests): boolean {
+  return sameMatch(asPrefix({ ...route, host: requests.host }), asPrefix(requests));
 }
 
 function withExposure(change: TrafficChange, exposed: ReadonlyMap<Route, string>): TrafficChange {
@@ -198,7 +214,10 @@ function routeChange(
   // So does one that moves between entry points with the same ports.
   const isHandedOff = old.entryPoint !== next.entryPoint;
   const isSameMatch = sameMatch(old, next) && (old.table === next.table || !isOtherOwner || isHandedOff);
-  const isRemoved = !isSameMatch && !isKept && (older.has(after.route) || samePath(old, requests));
+  // Requests that get a new route of their own have not lost one. If the old route had others too, those have.
+  const getsOwnRoute = next.host === requests.host && isRouteFor(next, requests);
+  const fallsThrough = older.has(after.route) || (isRouteFor(old, requests) && !getsOwnRoute);
+  const isRemoved = !isSameMatch && !isKept && fallsThrough;
   const isSameRoute = isSameMatch && !isOtherOwner;
   // The networks of two routes are compared in pairs.
   const oldValues = accessValueCount(was);

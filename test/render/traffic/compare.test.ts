@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 import { indirectRequests } from '../../../src/render/traffic/affected-requests.js';
 import { compareServedTraffic, compareTraffic } from '../../../src/render/traffic/compare.js';
 import { declarationOf } from '../../../src/render/traffic/declaration.js';
+import { reportOf } from '../../../src/render/traffic/impact.js';
 import { Router } from '../../../src/render/traffic/router.js';
 import { traceRequest } from '../../../src/render/traffic/trace-request.js';
 import { diffOf, NO_TRAFFIC, TrafficDraft } from '../../../src/render/traffic/traffic-index.js';
@@ -55,6 +56,34 @@ it('finds a removed route in a review that also adds more routes to a new entry 
 
   const changes = compareInReview(before, draft.toIndex()).found;
   expect(changes).toMatchObject([{ requests: { entryPoint: 'web', path: '/removed' }, types: ['removed'] }]);
+});
+
+function changesBetween(old: ReturnType<typeof route>[], next: ReturnType<typeof route>[]): unknown[] {
+  const draft = new TrafficDraft(NO_TRAFFIC);
+  draft.install([], old);
+  const before = draft.toIndex();
+  draft.install(old, next);
+  const { impacts } = reportOf(compareTraffic(KINDS, diffOf(before, draft.toIndex())), true);
+  return impacts.map((impact) => `${impact.sign} ${impact.route}`).sort();
+}
+
+it.each([
+  ['a header', {}, { headers: [{ name: 'x', value: '1' }] }, ['+ a.test/ with x', '- a.test/']],
+  ['a query', {}, { query: [{ name: 'q', value: '1' }] }, ['+ a.test/ with q', '- a.test/']],
+  ['a method', {}, { method: 'GET' }, ['+ GET a.test/', '- a.test/']],
+  ['a host', { host: '*.test' }, {}, ['+ a.test/', '- *.test/']],
+])('removes only the requests that a route loses when it is narrowed to %s', (_name, old, next, expected) => {
+  expect(changesBetween([route('/', old)], [route('/', next)])).toEqual(expected);
+});
+
+it('still removes a route whose requests fall through to a broader new one', () => {
+  expect(changesBetween([route('/', {})], [route('/', { host: '*.test' })])).toEqual(['+ *.test/', '- a.test/']);
+});
+
+it('counts a default route and the prefix / of its host once', () => {
+  const routes = [route('/', {}), route('/', { pathType: 'default' })];
+  expect(changesBetween(routes, [])).toEqual(['- a.test/']);
+  expect(changesBetween([], routes)).toEqual(['+ a.test/']);
 });
 
 /** Each object has a path of one host, and declares the host's listener and certificate, and a canary. */

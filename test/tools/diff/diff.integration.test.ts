@@ -104,6 +104,21 @@ describe('rendergate diff', () => {
     expect(impact.counts).toEqual({ owner: 1 });
   });
 
+  it('counts a route once, and does not call requests removed that get a narrower rule', async () => {
+    const narrowed = route({ matches: [{ headers: [{ name: 'x-edition', value: 'one' }] }] });
+    const web = ingress('web', '/');
+    const withDefault = {
+      ...web,
+      spec: { ...web.spec, defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
+    };
+    const { impact } = await report([route(), withDefault], [narrowed], ...GATEWAY);
+    expect(impact.impacts.map((one) => `${one.sign} ${one.route}`).sort()).toEqual([
+      '+ pay.example.com/ with x-edition',
+      '- pay.example.com/',
+      '- shop.example.com/',
+    ]);
+  });
+
   it('denies a faulty object that takes over from a deleted one', async () => {
     const faulty = ingress('new', '/', { 'rendergate.dev/timeout-server': '5 parsecs' });
     expect(await report([ingress('old', '/')], [faulty])).toMatchObject({
