@@ -37,6 +37,17 @@ function textOf(message: string, files: readonly CheckFile[]): string {
   return only(printed(ALERT + message, ...SUMMARIES), files).text;
 }
 
+it("shows HAProxy's limit for a time, but no other long number", () => {
+  const files = [config('backend b', '  timeout server 99999d')];
+  const overflow = (limit: string): string =>
+    textOf(
+      `parsing [haproxy.cfg:7] : timer overflow in argument '99999d' to 'timeout server' (maximum value is ${limit})`,
+      files,
+    );
+  expect(overflow('2147483647 ms or ~24.8 days')).toContain('(maximum value is 2147483647 ms or ~24.8 days)');
+  expect(overflow('2147483646 ms or ~2481 days')).toContain('(maximum value is … ms or … days)');
+});
+
 const CERTIFICATES = [
   file('certs/bad.pem', '-----BEGIN CERTIFICATE-----\nc2VjcmV0\n', true),
   file('certs.list', 'certs/bad.pem [foo bar]\n'),

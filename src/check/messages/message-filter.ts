@@ -108,7 +108,7 @@ class Judge {
   private mayShow(word: string): boolean {
     if (this.inLines(word)) return true;
     if (/^[A-Za-z0-9+/=_-]+$/.test(word) && word.length > LONGEST_WORD && !isCompound(word)) return false;
-    return word.split(/[/=,:()<>|[\]{}%]/).every((part) => part === '' || this.mayShowPart(part));
+    return word.split(/[/=,:()<>|[\]{}%~]/).every((part) => part === '' || this.mayShowPart(part));
   }
 
   private mayShowPart(part: string): boolean {

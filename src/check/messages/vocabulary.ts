@@ -5,7 +5,8 @@
  * an address or a value of anybody's must never be added.
  */
 const WORDS = `
-1024 16384 32768 4095 4096 65535 65536 8192 a able aborted aborting about absolute absolutely accept acceptable
+1024 16384 16777215 2147483647 32767 32768 4095 4096 65535 65536 8192
+a able aborted aborting about absolute absolutely accept acceptable
 accepted accepts access account acl acme act action actions active activity add added adding addr address addresses
 adjust administratively aead after again against age agent aggregated aggressive ago alert alerts algo algorithm
 algorithms alias alignment alive all allocate allocated allocating allocation allocations allow allowed alone alpn

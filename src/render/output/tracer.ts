@@ -1,6 +1,7 @@
 import type { CheckFinding } from '../protocol/finding.js';
 import type { TemplateSource } from '../../config/render-config.js';
 import { excerptOf } from '../../config/mistakes/excerpt.js';
+import { timeAdvice } from '../../haproxy/time-advice.js';
 import { isWritten } from '../../template/backend-name.js';
 import type { GivenText, TracePiece } from '../../template/template-io.js';
 import type { TextTrace } from '../../template/text-trace.js';
@@ -204,7 +205,10 @@ function ofInstance(
   const mask = secretMask(context.plan.config, render, reads);
   const rendered =
     render.outputs.get(finding.file ?? '')?.spec.sensitive === false ? mask(redactUsers(owner.text)).trim() : undefined;
-  const fault = placed({ ...finding, text: mask(finding.text) }, instance.spec.template, line, {
+  const text = mask(finding.text);
+  // Without a field, the value is the template's, and the object's author cannot change it.
+  const fix = finding.fix ?? (field === undefined || finding.isOfOtherChecker === true ? undefined : timeAdvice(text));
+  const fault = placed({ ...finding, text, ...(fix !== undefined && { fix }) }, instance.spec.template, line, {
     object,
     field,
     derivedBy: field === undefined || isOwner(instance.spec) ? undefined : deriverOf(render, object, field),

@@ -92,6 +92,15 @@ describe('rendergate review', () => {
     expect(results[2]?.warnings.join(' ')).toMatch(/contested\.example\.com.*shop\/first|shop\/first.*contested/);
   });
 
+  it.each([
+    ['timeout-connect', '1.5s', 'use a whole number with one of the units us, ms, s, m, h or d, such as 90s'],
+    ['timeout-connect', '99999d', 'use at most 2147483647ms, such as 24d'],
+  ])('says how to correct %s: %s', async (name, value, fix) => {
+    const input = JSON.stringify(ingress('slow', { annotations: { [`rendergate.dev/${name}`]: value } }));
+    const { stdout } = await rendergate(['review', '--resources', resources, '-f', '-'], { input });
+    expect(stdout).toContain(`fix:    ${fix}\n`);
+  });
+
   it('reviews a folder, also one of kustomize, and objects whose names are generated', async () => {
     const annotations = { 'rendergate.dev/timeout-server': '5 parsecs' };
     const unnamed = ['a-', 'b-'].map((generateName) =>
