@@ -32,9 +32,16 @@ export function ownershipByKind(config: RenderConfig, cluster: OfflineCluster): 
 /** One message for each kind of which no object is ours, in any of the states of a test. */
 export function ignoredKinds(states: readonly KindOwnership[], assertions: Assertions): string[] {
   if (expectsEffect(assertions)) return [];
-  return [...new Map(states.flatMap((state) => [...state]))]
-    .filter(([kind]) => states.every((state) => !state.has(kind) || state.get(kind) !== undefined))
-    .map(([kind, problem]) => `this test serves no ${kind}, so it would prove nothing about one: ${problem}`);
+  return [...unservedKinds(states)].map(
+    ([kind, problem]) => `this test serves no ${kind}, so it would prove nothing about one: ${problem}`,
+  );
+}
+
+/** The kinds of which no state has an object of ours. */
+export function unservedKinds(states: readonly KindOwnership[]): KindOwnership {
+  const isUnserved = (kind: string): boolean =>
+    states.every((state) => !state.has(kind) || state.get(kind) !== undefined);
+  return new Map(states.flatMap((state) => [...state]).filter(([kind]) => isUnserved(kind)));
 }
 
 /** Such a test is about what an object gets to hear, which can be that it is not served. */

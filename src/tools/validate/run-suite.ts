@@ -1,20 +1,19 @@
-import { dirname, relative, resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { loadCommandConfig } from '../command-config.js';
-import { configFileOf } from '../../config/load-config.js';
-import { type RenderConfig, templatesOf } from '../../config/render-config.js';
-import type { ConfigOptions } from '../../input/options.js';
-import { SHIPPED_CONFIG } from '../../util/package-root.js';
+import { templatesOf } from '../../config/render-config.js';
 import { UsageError } from '../../util/usage-error.js';
+import type { LoadedConfig } from '../config-loader.js';
 import { Executor } from './executor.js';
+import { suiteDirectory, testFilesOf, type TestSelection } from './find-tests.js';
 import type { TestResult } from './result.js';
 import { runTest } from './run-test.js';
 import { Snapshots } from './snapshots.js';
-import { findTestFiles, readTestFile, type TestCase } from './test-file.js';
+import { readTestFile, type TestCase } from './test-file.js';
 
-export interface SuiteOptions extends ConfigOptions {
+export interface SuiteOptions extends TestSelection {
   readonly filter?: string;
   readonly update?: boolean;
-  /** Collects the absolute paths of templates and fixtures. */
+  /** Collects the absolute paths of templates, tests and fixtures. */
   readonly inputs?: Set<string>;
   readonly onFile?: (file: string, results: readonly TestResult[]) => void;
 }
@@ -35,14 +34,18 @@ export interface Report {
 export async function runSuite(options: SuiteOptions): Promise<Report> {
   const { filter, update = false, inputs = new Set<string>() } = options;
   const started = performance.now();
-  const { config } = await loadCommandConfig(options);
+  const loaded = await loadCommandConfig(options);
   const directory = suiteDirectory(options);
   for (const file of options.values ?? []) inputs.add(resolve(file));
-  for (const { file, inherited } of templatesOf(config)) if (!inherited && file) inputs.add(resolve(directory, file));
-  const files = await readAll(directory, config, inputs);
+  for (const { file, inherited } of templatesOf(loaded.config))
+    if (!inherited && file) inputs.add(resolve(directory, file));
+  const directories = testFilesOf(options);
+  const files = await readAll(directories.keys(), loaded, inputs);
   const all = [...files.values()].flat();
   const isSelected = ({ name, location }: TestCase): boolean =>
-    [name, relative(directory, location.file)].some((text) => text.toLowerCase().includes(filter?.toLowerCase() ?? ''));
+    [name, relative(directories.get(location.file) ?? directory, location.file)].some((text) =>
+      text.toLowerCase().includes(filter?.toLowerCase() ?? ''),
+    );
   if (filter !== undefined && !all.some(isSelected))
     throw new UsageError(`--filter ${JSON.stringify(filter)} matches no test name or file name (${all.length} tests)`);
 
@@ -52,10 +55,15 @@ export async function runSuite(options: SuiteOptions): Promise<Report> {
   try {
     for (const [file, cases] of files) {
       if (!cases.some(isSelected)) continue;
-      executor ??= new Executor(config);
       const snapshots = new Snapshots(file, update);
       const results: TestResult[] = [];
-      for (const test of cases.filter(isSelected)) results.push(await runTest(test, executor, snapshots));
+      for (const test of cases.filter(isSelected)) {
+        if (executor?.config !== test.config) {
+          await executor?.close();
+          executor = new Executor(test.config);
+        }
+        results.push(await runTest(test, executor, snapshots));
+      }
       snapshotsUpdated += snapshots.save(cases);
       options.onFile?.(file, results);
       tests.push(...results);
@@ -67,23 +75,22 @@ export async function runSuite(options: SuiteOptions): Promise<Report> {
   return { ...countResults(tests), skipped: all.length - tests.length, snapshotsUpdated, durationMs, tests };
 }
 
-/** Tests lie beside the RenderConfig, or else beside the last values file. */
-export function suiteDirectory({ config, values }: ConfigOptions): string {
-  const valuesFile = config === SHIPPED_CONFIG ? values?.at(-1) : undefined;
-  return dirname(valuesFile ?? configFileOf(config));
-}
-
 export function countResults(tests: readonly TestResult[]): Pick<Report, 'passed' | 'failed' | 'errors'> {
   const count = (status: TestResult['status']): number => tests.filter((test) => test.status === status).length;
   return { passed: count('passed'), failed: count('failed'), errors: count('error') };
 }
 
-async function readAll(directory: string, config: RenderConfig, inputs: Set<string>): Promise<Map<string, TestCase[]>> {
+async function readAll(
+  paths: Iterable<string>,
+  tested: LoadedConfig,
+  inputs: Set<string>,
+): Promise<Map<string, TestCase[]>> {
   const files = new Map<string, TestCase[]>();
   const errors = new Set<string>();
-  for (const file of findTestFiles(directory)) {
+  for (const file of paths) {
+    inputs.add(resolve(file));
     try {
-      files.set(file, await readTestFile(file, config, inputs));
+      files.set(file, await readTestFile(file, tested, inputs));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       errors.add(error.message);

@@ -142,13 +142,17 @@ const test = fields({
   }
 });
 
+const config = fields({ base: z.literal('shipped').optional(), files: z.record(text, z.string()) });
+
 export const testFileSchema = fields({
+  config: config.optional(),
   fixtures: fixtures.optional(),
   tests: z.array(test).min(1, 'must have at least one test'),
 });
 
 export type Assertions = z.output<typeof assertions>;
 export type ChangeSpec = z.output<typeof change>;
+export type ConfigSpec = z.output<typeof config>;
 export type FixturesSpec = z.output<typeof fixtures>;
 export type PublicationAssertion = z.output<typeof publication>;
 export type RequestAssertion = z.output<typeof request>;

@@ -4,12 +4,13 @@ import { hasOwnConfig } from '../../input/options.js';
 import { warn } from '../../input/summary.js';
 import { UsageError } from '../../util/usage-error.js';
 import { reportFailure } from '../failure.js';
+import { FOR_MANIFESTS, selectTests, suiteDirectory, type TestSelection } from './find-tests.js';
 import { formatJunit } from './junit-report.js';
-import { type Report, runSuite, suiteDirectory, type SuiteOptions } from './run-suite.js';
+import { type Report, runSuite, type SuiteOptions } from './run-suite.js';
 import { formatFile, formatSummary } from './text-report.js';
 import { watch } from './watch.js';
 
-export interface ValidateOptions extends Omit<SuiteOptions, 'inputs' | 'onFile'> {
+export interface ValidateOptions extends Omit<SuiteOptions, 'paths' | 'inputs' | 'onFile'> {
   readonly watch?: boolean;
   readonly output: 'text' | 'json' | 'junit';
 }
@@ -20,10 +21,9 @@ const FORMATS: Readonly<Record<ValidateOptions['output'], (report: Report) => st
   junit: (report) => formatJunit(report.tests),
 };
 
-const FOR_MANIFESTS = 'to check Ingresses or routes, run rendergate review -f PATH';
-
-export async function validate(options: ValidateOptions): Promise<void> {
-  if (!hasOwnConfig(options))
+export async function validate(paths: readonly string[], given: ValidateOptions): Promise<void> {
+  const options = { ...given, ...selectTests(paths.length === 0 ? undefined : paths, given) };
+  if (!hasOwnConfig(options) && options.paths === undefined)
     warn(`without --config or --values, this tests the shipped configuration; ${FOR_MANIFESTS}`);
   if (options.watch === true && options.values?.includes('-'))
     throw new UsageError('--watch cannot read standard input again; pass a file to --values');
@@ -33,7 +33,7 @@ export async function validate(options: ValidateOptions): Promise<void> {
 }
 
 /** Returns the exit code. */
-async function runOnce(options: ValidateOptions, inputs: Set<string>): Promise<number> {
+async function runOnce(options: ValidateOptions & TestSelection, inputs: Set<string>): Promise<number> {
   try {
     const report = await runSuite({
       ...options,
@@ -49,7 +49,10 @@ async function runOnce(options: ValidateOptions, inputs: Set<string>): Promise<n
     return report.failed > 0 ? 1 : 0;
   } catch (error) {
     const code = reportFailure(error, 2);
-    if (isWrongFile(error)) process.stderr.write(`validate tests a configuration; ${FOR_MANIFESTS}\n`);
+    if (isWrongFile(error))
+      process.stderr.write(
+        `validate tests a configuration; to run a test file, name it without an option; ${FOR_MANIFESTS}\n`,
+      );
     return code;
   }
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -160,6 +160,63 @@ it('writes, compares and prunes snapshots, and keeps those of filtered tests', a
     '',
     expect.stringMatching(/- {2}timeout server 5s\n\+ {2}timeout queue 5s.*from backends.eta:4/s),
   ]);
+});
+
+describe('named test files', () => {
+  const passing = testFile([{ name: 'a', assert: output({ contains: 'timeout server 5s' }) }]);
+
+  it.each([[['tests/b.yaml']], [['tests/b.yaml', '--config', '.']]])(
+    'runs only the file of %j, on its configuration',
+    async (args) => {
+      const cwd = project(scratch, passing);
+      mkdirSync(join(cwd, 'tests'));
+      writeFileSync(join(cwd, 'tests/b.yaml'), passing);
+      const { code, stdout } = await rendergate(['validate', ...args], { cwd });
+      expect([code, stdout]).toEqual([0, expect.stringMatching(/^PASS tests\/b\.yaml \(1\/1\)\n+Tests: 1 passed/)]);
+    },
+  );
+
+  it('runs the tests of the current directory without an argument', async () => {
+    const { code, stdout } = await rendergate(['validate'], { cwd: project(scratch, passing) });
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^PASS a\.test\.yaml \(1\/1\)\n+Tests: 1 passed/)]);
+  });
+
+  it.each([
+    [['gone.test.yaml'], 'gone.test.yaml does not exist'],
+    [['rendergate.yaml'], 'is not a test file; pass a RenderConfig with --config'],
+    [['--config', 'a.test.yaml'], 'to run a test file, name it without an option'],
+    [['.', project(scratch, passing)], 'belong to different configurations'],
+  ])('refuses %j', async (args, message) => {
+    const result = await rendergate(['validate', ...args], { cwd: project(scratch, passing) });
+    expect(result).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
+  });
+});
+
+describe('files of the configuration in a test file', () => {
+  const withFiles = (files: object): string => {
+    const tests = [{ name: 'edited', ...stored({}), assert: output({ contains: 'timeout queue 5s' }) }];
+    return JSON.stringify({ config: { files }, tests });
+  };
+
+  it('apply only to the tests of their document', async () => {
+    const edited = withFiles({ 'backends.eta': TEMPLATE.replace('timeout server', 'timeout queue') });
+    const unedited = testFile([{ name: 'on disk', assert: output({ contains: 'timeout server 5s' }) }]);
+    expect(await runSuite({ config: project(scratch, `${edited}\n---\n${unedited}`) })).toMatchObject({ passed: 2 });
+  });
+
+  it.each([
+    [{ 'backend.eta': '' }, 'the configuration has no such file'],
+    [{ 'backends.eta': '<% const = 1 %>' }, /gives an invalid configuration\n.*backends\.eta:1/],
+    [
+      {
+        'rendergate.yaml':
+          '{ apiVersion: rendergate.dev/v1alpha1, kind: RenderConfig, spec: { extends: shipped, check: { command: [ls, "{dir}"] } } }',
+      },
+      'a test cannot change spec.check.command',
+    ],
+  ])('refuses %j', async (files, message) => {
+    await expect(runSuite({ config: project(scratch, withFiles(files)) })).rejects.toThrow(message);
+  });
 });
 
 describe('shuffled input', () => {
