@@ -8,6 +8,8 @@ import { ownValue } from '../config/schema/schema-issues.js';
 import { controllersOf } from '../config/shipped-contract.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import { valuesAt } from '../store/json-path.js';
+import { NAME } from '../install/manifest.js';
+import { DNS_SUBDOMAIN } from './names.js';
 import type { TypeMeta } from './schemas.js';
 import { examples, singleLine } from './summary.js';
 
@@ -68,6 +70,14 @@ export class IngressClasses {
       `the manifests contain Ingresses but no IngressClass with controller ${this.#own.controller}, so none would be served; ` +
         `pass --ingress-class NAME or add the IngressClass to --resources${names.length > 0 ? ` (classes in use: ${examples(names)})` : ''}`,
     );
+  }
+
+  /** The names for `--ingress-class` that would serve all the Ingresses. Empty unless there is a `problem`. */
+  missing(objects: readonly ManifestObject[]): readonly string[] {
+    if (this.problem(objects) === undefined) return [];
+    const named = objects.filter(isIngress).flatMap((ingress) => this.#classOf(ingress) ?? []);
+    const valid = named.filter((name) => DNS_SUBDOMAIN.pattern.test(name));
+    return valid.length === 0 ? [NAME] : [...new Set(valid)];
   }
 
   /** Whether the options or the objects name a class of this controller. */

@@ -1,4 +1,4 @@
-# The demo generates the Secret shop-tls, so that no private key is committed. Other commands warn that it is missing.
+# The demo and the playground generate the Secret shop-tls, so that no key is committed. Other commands warn that it is missing.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

@@ -18,6 +18,8 @@ export const DEBOUNCE_MS = 150;
 
 /** Everything that the user can edit. */
 export interface Workspace {
+  /** The `id` of the example that it began as. */
+  readonly example: string;
   /** Text by file name: the configuration (`.yaml`, first), its templates (`.eta`) and modules (`.js`). */
   readonly files: Readonly<Record<string, string>>;
   /** The objects in the cluster, as YAML documents. */
@@ -84,6 +86,8 @@ export interface Verdict {
   /** What kubectl prints, warnings included. */
   readonly text: string;
   readonly warnings: readonly string[];
+  /** The output line that the checker refuses, without its indentation. */
+  readonly refusedLine?: string;
 }
 
 export interface Hunk {
@@ -93,12 +97,15 @@ export interface Hunk {
   readonly lines: readonly string[];
 }
 
-export interface OutputFile {
+export interface OutputDiff {
   readonly name: string;
-  /** With the change applied, if that renders. Empty if the change removes the file. */
-  readonly text: string;
   readonly status: 'unchanged' | 'changed' | 'added' | 'removed';
   readonly hunks: readonly Hunk[];
+}
+
+export interface OutputFile extends OutputDiff {
+  /** With the change applied, if that renders. Empty if the change removes the file. */
+  readonly text: string;
 }
 
 export interface Reload {
@@ -150,6 +157,8 @@ export interface Evaluation {
   readonly impact?: TrafficImpact;
   /** The main file is first. Empty if nothing renders. */
   readonly outputs: readonly OutputFile[];
+  /** The outputs that differ from those of the example's own files, for the same objects and change. */
+  readonly edits: readonly OutputDiff[];
   readonly reload?: Reload;
   readonly work?: Work;
   /** For the edited configuration. Absent if it or the objects cannot be parsed. */
@@ -185,6 +194,8 @@ export interface SourceMap {
 
 export interface ExportedTest {
   readonly fileName: string;
+  /** How to run it. */
+  readonly command: string;
   readonly text: string;
 }
 

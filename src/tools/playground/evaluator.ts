@@ -1,64 +1,63 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Checker } from '../../check/checker.js';
-import { ConfigError, type RenderConfig } from '../../config/render-config.js';
+import type { RenderConfig } from '../../config/render-config.js';
+import type { ConfigOptions } from '../../input/options.js';
 import { hasProxy } from '../../install/proxy.js';
-import { ThreadLost } from '../../render/host/render-thread.js';
 import { identityKey, refKey } from '../../render/protocol/keys.js';
 import { UsageError } from '../../util/usage-error.js';
 import { impactRows, impactSummary } from '../offline/impact.js';
 import { reloadOf } from '../offline/reload.js';
-import type { Diagnostic, Evaluation, ExportedTest, Mapping, SourceMap, Workspace } from './api.js';
-import { Baseline } from './baseline.js';
-import { distinct, errorAt, filePosition, hasErrors } from './diagnostics.js';
+import type { Evaluation, Example, ExportedTest, Mapping, OutputDiff, SourceMap, Workspace } from './api.js';
+import type { Baseline } from './baseline.js';
+import { distinct, filePosition } from './diagnostics.js';
+import { endpointMappings } from './endpoint-mappings.js';
+import { OWN_EXAMPLE } from './examples.js';
 import { exportTest } from './export-test.js';
-import { readEditor } from './manifests.js';
 import { compareOutputs, NOT_ADMITTED } from './outputs.js';
-import { type Review, reviewChange } from './review-change.js';
+import type { Review } from './review-change.js';
 import { kubectlVerdict } from './verdict.js';
 import { describeWork } from './work.js';
-import { workspaceConfig } from './workspace-config.js';
+import { outputsOf, type Run, WorkspaceRunner } from './workspace-runner.js';
 
 export interface EvaluatorOptions {
-  /** The configuration and its files as they are on disk. */
+  /** The configuration as it is on disk, and the options that named it. */
   readonly config: RenderConfig;
-  readonly files: Workspace['files'];
+  readonly configOptions: ConfigOptions;
+  readonly examples: readonly Example[];
   readonly checker: Checker;
   /** Of HAProxy. */
   readonly haproxyVersion: string | undefined;
 }
 
-interface State {
-  readonly workspace: Workspace;
-  /** Those that the baseline does not have. */
-  readonly diagnostics: Diagnostic[];
-  baseline?: Baseline | undefined;
-  review?: Review | undefined;
-}
-
-/** Answers the page's requests and keeps the last render. Calls must not overlap. */
+/** Answers the page's requests. Calls must not overlap. */
 export class Evaluator {
-  #last: State | undefined;
-  #isClosed = false;
+  /** The files of the example stay rendered while they are edited, because the diff compares the two. */
+  readonly #unedited: WorkspaceRunner;
+  readonly #edited: WorkspaceRunner;
 
-  constructor(private readonly options: EvaluatorOptions) {}
+  constructor(private readonly options: EvaluatorOptions) {
+    this.#unedited = new WorkspaceRunner(options.config, options.checker);
+    this.#edited = new WorkspaceRunner(options.config, options.checker);
+  }
 
   async evaluate(workspace: Workspace): Promise<Evaluation> {
     const started = performance.now();
-    const previous = this.#last?.baseline;
-    const { baseline, review, diagnostics } = await this.#run(workspace);
-    const before = baseline?.files ?? [];
+    const run = await this.#runnerFor(workspace).run(workspace);
+    const { baseline, review, diagnostics } = run;
     return {
       diagnostics: distinct([...(baseline?.diagnostics ?? []), ...diagnostics]),
-      outputs: compareOutputs(before, review?.rendered?.files ?? before),
+      outputs: compareOutputs(baseline?.files ?? [], outputsOf(run)),
+      edits: await this.#effectOfEdits(run),
       ...(baseline && review && this.#describe(baseline, review)),
       ...(baseline && { completions: baseline.completions }),
-      warm: baseline !== undefined && baseline === previous,
+      warm: baseline !== undefined && run.isWarm,
       milliseconds: performance.now() - started,
     };
   }
 
   async sourceMap(workspace: Workspace): Promise<SourceMap> {
-    const { baseline, review } = await this.#stateOf(workspace);
+    const run = await this.#runnerFor(workspace).runOf(workspace);
+    const { baseline, review } = run;
     if (baseline === undefined || baseline.files.length === 0) return { objects: [], mappings: [] };
     const { timeoutMs } = baseline.config.render;
     const origins = await baseline.engine.host.request('sourceMap', { change: review?.rendered?.change, timeoutMs });
@@ -75,21 +74,22 @@ export class Evaluator {
         ...(object !== undefined && { object }),
       };
     });
-    return { objects: objects.map(({ range }) => range), mappings };
+    // The change hides the stored object that it replaces.
+    const current = new Set(indexes.values());
+    const servers = endpointMappings(outputsOf(run), objects).filter(({ object = -1 }) => current.has(object));
+    return { objects: objects.map(({ range }) => range), mappings: [...mappings, ...servers] };
   }
 
   async exportTest(workspace: Workspace): Promise<ExportedTest> {
-    const { baseline, review, diagnostics } = await this.#stateOf(workspace);
-    const isDenied = review?.reviewResult.verdict.kind === 'denied';
-    if (baseline === undefined || hasErrors(baseline.diagnostics) || (hasErrors(diagnostics) && !isDenied))
-      throw new UsageError('correct the errors before you export a test');
-    const edited = Object.keys(workspace.files).filter((name) => workspace.files[name] !== this.options.files[name]);
-    return exportTest(baseline, review, edited);
+    const own = { ...this.options.configOptions, files: this.#uneditedFiles(workspace) };
+    return exportTest(
+      await this.#runnerFor(workspace).runOf(workspace),
+      workspace.example === OWN_EXAMPLE ? own : undefined,
+    );
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
-    await this.#last?.baseline?.engine.close();
+    await Promise.all([this.#unedited.close(), this.#edited.close()]);
   }
 
   #describe({ config, files }: Baseline, review: Review): Pick<Evaluation, 'verdict' | 'impact' | 'reload' | 'work'> {
@@ -105,49 +105,23 @@ export class Evaluator {
     return { verdict, ...(impact && { impact }), reload, work: describeWork(rendered.work, config) };
   }
 
-  async #stateOf(workspace: Workspace): Promise<State> {
-    const last = this.#last;
-    return last !== undefined && isDeepStrictEqual(last.workspace, workspace) ? last : this.#run(workspace);
+  async #effectOfEdits(run: Run): Promise<OutputDiff[]> {
+    const { workspace } = run;
+    const outputs = outputsOf(run);
+    if (outputs.length === 0 || this.#runnerFor(workspace) === this.#unedited) return [];
+    const unedited = await this.#unedited.runOf({ ...workspace, files: this.#uneditedFiles(workspace) });
+    return compareOutputs(outputsOf(unedited), outputs).flatMap(({ name, status, hunks }) =>
+      status === 'unchanged' ? [] : { name, status, hunks },
+    );
   }
 
-  async #run(workspace: Workspace): Promise<State> {
-    const last = this.#last;
-    const known = isDeepStrictEqual(last?.workspace.files, workspace.files) ? last?.baseline : undefined;
-    const isWarm = known?.isReusable === true && last?.workspace.objects === workspace.objects;
-    const state: State = { workspace, diagnostics: [], baseline: isWarm ? known : undefined };
-    this.#last = state;
-    try {
-      if (!isWarm) {
-        await last?.baseline?.engine.close();
-        await this.#renderBaseline(state, known?.config ?? workspaceConfig(workspace.files, this.options.config));
-      }
-      const { baseline, diagnostics } = state;
-      state.review = await baseline?.engine.host.withRenders((handles) =>
-        reviewChange(baseline, workspace, diagnostics, handles),
-      );
-    } catch (error) {
-      await state.baseline?.engine.close();
-      state.baseline = undefined;
-      state.diagnostics.push(...diagnosticsOf(error));
-    }
-    return state;
+  #runnerFor(workspace: Workspace): WorkspaceRunner {
+    return isDeepStrictEqual(workspace.files, this.#uneditedFiles(workspace)) ? this.#unedited : this.#edited;
   }
 
-  async #renderBaseline(state: State, config: RenderConfig): Promise<void> {
-    const stored = readEditor('objects', state.workspace.objects, config, 'warning');
-    if (hasErrors(stored.diagnostics)) state.diagnostics.push(...stored.diagnostics);
-    else if (!this.#isClosed) await (state.baseline = new Baseline(config, stored, this.options.checker)).render();
+  #uneditedFiles({ example }: Workspace): Workspace['files'] {
+    const found = this.options.examples.find(({ id }) => id === example);
+    if (found === undefined) throw new UsageError('the server has no such example; reload the page');
+    return found.workspace.files;
   }
-}
-
-/** Rethrows errors that the workspace did not cause. */
-function diagnosticsOf(error: unknown): Diagnostic[] {
-  if (error instanceof ThreadLost || error instanceof UsageError) return [errorAt(undefined, error.message)];
-  if (!(error instanceof ConfigError)) throw error;
-  return error.diagnostics.map((mistake) => {
-    // The other lines are an excerpt of the file.
-    const [message = '', ...excerpt] = mistake.message.split('\n');
-    const field = mistake.field === '' || excerpt.length > 0 ? '' : `${mistake.field}: `;
-    return errorAt(filePosition(mistake), field + message);
-  });
 }

@@ -22,6 +22,8 @@ export interface Manifest {
 }
 
 export interface EditorObject extends ManifestObject {
+  /** The editor, which messages name in place of a file. */
+  readonly file: ObjectSource['editor'];
   readonly range: ObjectSource;
   /** The object in each watch that selects it. */
   readonly places: readonly ObjectChange[];

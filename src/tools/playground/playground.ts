@@ -19,7 +19,7 @@ import { readsCluster } from '../../app/startup/kube-options.js';
 import { type ClusterPlaygroundOptions, startClusterPlayground } from './cluster-playground.js';
 import { loadCompletions } from './completions.js';
 import { Evaluator } from './evaluator.js';
-import { demoFiles, loadExamples } from './examples.js';
+import { demoFiles, loadExamples, OWN_EXAMPLE } from './examples.js';
 import { type Manifest, toYaml } from './manifests.js';
 import { withGeneratedSecrets } from './secrets.js';
 import { type PlaygroundServer, startServer } from './server.js';
@@ -52,7 +52,7 @@ export async function startPlayground(options: PlaygroundOptions): Promise<Playg
   const isForHaproxy = hasProxy(config);
   const command = isForHaproxy ? haproxyCommand(config) : ownCommand(config, options);
   const own = hasInput ? [await ownExample(options, config, files, notices)] : [];
-  const examples = [...own, ...(isForHaproxy ? loadExamples() : [])];
+  const examples = [...own, ...(isForHaproxy ? await loadExamples() : [])];
   if (!isDeepStrictEqual(command, config.check.command))
     notices.push('The playground runs haproxy -c instead of your spec.check.command.');
   const session = { examples, notices, completions: loadCompletions(config) };
@@ -60,7 +60,8 @@ export async function startPlayground(options: PlaygroundOptions): Promise<Playg
   const haproxyVersion = await checker.probeVersion();
   const evaluator = new Evaluator({
     config,
-    files,
+    configOptions: options,
+    examples,
     checker: isForHaproxy ? guardedChecker(checker) : checker,
     haproxyVersion,
   });
@@ -90,24 +91,55 @@ async function ownExample(
   files: Workspace['files'],
   notices: string[],
 ): Promise<Example> {
-  const classes = new IngressClasses(config, options.ingressClass);
+  const classes = adoptingClasses(config, options, notices);
   const loaded = loadResources({ ...options, resources, validate: 'warn' }, config, classes);
   loaded.summary.print();
   const objects = await withGeneratedSecrets(editorObjects(loaded, config));
   if (objects.some(({ kind }) => kind === 'Secret')) notices.push('Your Secrets are shown with generated data.');
   const sources = config.components.flatMap((component) => component.sources);
   const reviewed = config.watchedResources.filter(({ alias, review }) => review && sources.includes(alias));
-  const candidates = reviewed.flatMap((resource) => objects.find(({ kind }) => kind === resource.kind) ?? []);
+  const served = objects.filter((object) => isServed(object, loaded, classes));
+  const candidates = reviewed.flatMap((resource) => served.find(({ kind }) => kind === resource.kind) ?? []);
   const routing = candidates.filter(
     ({ kind }) => kind === 'Ingress' || reviewed.some((one) => one.kind === kind && one.ownership?.by === 'parent'),
   );
   const change = [...routing, ...candidates].slice(0, 1);
   return {
-    id: 'local',
+    id: OWN_EXAMPLE,
     title: 'Your files',
     description: 'Edit the proposed change, an object or a template. Nothing is written to disk.',
     openFile: Object.keys(files)[0] ?? '',
-    workspace: { files, objects: toYaml(objects), change: toYaml(change), operation: 'apply' },
+    workspace: { example: OWN_EXAMPLE, files, objects: toYaml(objects), change: toYaml(change), operation: 'apply' },
+  };
+}
+
+function isServed(
+  manifest: Manifest,
+  { cluster, gateways }: Resources,
+  classes: Pick<IngressClasses, 'whyNotServed'>,
+): boolean {
+  const { name = '', namespace = '' } = manifest.metadata as { name?: string; namespace?: string };
+  const object = { ...manifest, name, namespace, text: JSON.stringify(manifest) };
+  return (classes.whyNotServed(object, cluster) ?? gateways.whyNotServed(object)) === undefined;
+}
+
+/** Ingresses that were written for another controller are there to be tried, unless a class of rendergate is given. */
+function adoptingClasses(
+  config: RenderConfig,
+  { ingressClass }: Pick<PlaygroundOptions, 'ingressClass'>,
+  notices: string[],
+): Pick<IngressClasses, 'assumed' | 'whyNotServed'> {
+  const given = new IngressClasses(config, ingressClass);
+  return {
+    assumed: (objects = []) => {
+      const names = given.missing(objects);
+      if (names.length === 0) return given.assumed(objects);
+      notices.push(
+        `Your files have no IngressClass of rendergate, so it serves ${names.length === 1 ? 'the class' : 'the classes'} ${names.join(', ')} here. To choose, start with --ingress-class NAME.`,
+      );
+      return new IngressClasses(config, names).assumed(objects);
+    },
+    whyNotServed: (object, cluster) => given.whyNotServed(object, cluster),
   };
 }
 

@@ -20,6 +20,8 @@ import { type EditorObject, fieldPosition, readEditor } from './manifests.js';
 
 export interface Review {
   readonly object: EditorObject;
+  /** The stored object that a deletion names. */
+  readonly deleted: EditorObject | undefined;
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
   readonly reviewResult: ReviewResult;
   /** Why rendergate ignores the object. */
@@ -52,14 +54,15 @@ export async function reviewChange(
   if (second !== undefined) return refuse(second, 'a change has one object; move this one to the objects');
   const old = stored.objects.find((candidate) => isSameObject(candidate, object));
   if (isDelete && old === undefined) return refuse(object, `${object.range.label} is not among the objects`);
-  const ignored = whyNotServed(isDelete && old !== undefined ? old : object, engine);
+  const deleted = isDelete ? old : undefined;
+  const ignored = whyNotServed(deleted ?? object, engine);
   if (ignored !== undefined && !isDelete)
     diagnostics.push({ severity: 'warning', message: `not served: ${ignored}`, position: fieldPosition(object) });
 
   const operation = isDelete ? 'DELETE' : old === undefined ? 'CREATE' : 'UPDATE';
-  const scope = scopeOf(requestAbout(isDelete && old !== undefined ? old : object, operation), config);
+  const scope = scopeOf(requestAbout(deleted ?? object, operation), config);
   if (scope.kind === 'refused') return refuse(object, scope.message);
-  const place = (isDelete ? old : object)?.places[0];
+  const place = (deleted ?? object).places[0];
   // Without an old object, the scope takes an update of an object that the reviewed watch never had for a deletion.
   const reviewed =
     scope.kind === 'change' &&
@@ -77,13 +80,14 @@ export async function reviewChange(
     const byRef = new Map([...stored.byRef, ...parsed.byRef]);
     diagnostics.push(...faults.flatMap((fault) => faultDiagnostics(fault, byRef)));
   }
-  if (render === undefined || change === undefined) return { object, operation, reviewResult, ignored };
+  const review = { object, deleted, operation, reviewResult, ignored } as const;
+  if (render === undefined || change === undefined) return review;
   const [files, work, impact] = await Promise.all([
     host.request('files', { render, all: true }),
     host.request('reviewWork', { render }),
     impactOf(reviewResult, engine),
   ]);
-  return { object, operation, reviewResult, ignored, rendered: { change, files, work, impact } };
+  return { ...review, rendered: { change, files, work, impact } };
 }
 
 /** The API server stores such a change without asking, but it still affects the outputs. */

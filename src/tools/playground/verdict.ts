@@ -19,8 +19,10 @@ export function kubectlVerdict(review: Review, { mode }: AdmissionSettings): Ver
   const allowed = mode === 'warn' || verdict.kind === 'allowed';
   const result = allowed ? success(review) : failure(review, verdict);
   const notJudged = allowed ? whyNotJudged(review) : undefined;
+  const refusedLine = review.reviewResult.faults?.[0]?.rendered;
   return {
     allowed,
+    ...(refusedLine !== undefined && { refusedLine }),
     ...(notJudged !== undefined && { notJudged }),
     warnings,
     command: `kubectl ${review.operation === 'DELETE' ? 'delete' : 'apply'} -f ${FILE}`,

@@ -6,6 +6,7 @@ import type { Evaluator } from './evaluator.js';
 import { refuse } from './server.js';
 
 const workspaceSchema = z.strictObject({
+  example: z.string(),
   files: z.record(z.string(), z.string()),
   objects: z.string(),
   change: z.string(),

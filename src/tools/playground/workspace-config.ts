@@ -10,7 +10,7 @@ import { parseYamlText } from '../../config/source/yaml-text.js';
 import type { LoadedConfig } from '../config-loader.js';
 import type { Workspace } from './api.js';
 
-/** Edits wait for the render before them, so an endless template must end soon. */
+/** Edits wait for the render before them, so a slow one must end soon. */
 const MAX_RENDER_MS = 5_000;
 
 /** The configuration, its templates and its modules. Inherited files are included for the source map. */

@@ -238,7 +238,22 @@ describe('evaluation', () => {
     };
     expect(originOf('parsecs')).toEqual(['  timeout server <%= policy.timeouts.server %>', 'Ingress shop/checkout']);
     expect(originOf('192.0.2.21')).toEqual([expect.stringContaining('server <%= server.name'), expect.any(String)]);
-    expect(originOf('frontend http')).toEqual(['frontend http', undefined]);
+    expect(originOf('frontend http')).toEqual(['frontend <%= name %>', undefined]);
+  });
+
+  it('maps a server to the EndpointSlice of its own Service, as the change leaves it', async () => {
+    const scale = example('scale');
+    const other = scale.change.replace('api-b7tq9', 'other').replace('service-name: api', 'service-name: other');
+    const workspace = { ...scale, objects: `${scale.objects}---\n${other}` };
+    const lines = (await evaluate(workspace)).outputs[0]?.text.split('\n') ?? [];
+    const { mappings, objects } = await post<SourceMap>('source-map', workspace);
+    const slicesOf = (address: string): unknown[] => {
+      const line = lines.findIndex((text) => text.includes('server ') && text.includes(address)) + 1;
+      const found = mappings.filter((one) => one.output === 'haproxy.cfg' && one.line === line);
+      return found.map(({ object = -1 }) => objects[object]).filter((one) => one?.label.startsWith('EndpointSlice'));
+    };
+    expect(slicesOf('192.0.2.21')).toMatchObject([{ label: 'EndpointSlice shop/api-b7tq9', editor: 'change' }]);
+    expect(slicesOf('2001:db8::41')).toMatchObject([{ label: 'EndpointSlice blog/admin-z9w5h', editor: 'objects' }]);
   });
 
   it('passes the output of every documented annotation to the checker', async () => {
