@@ -1,5 +1,7 @@
 import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
 import type { Session, Workspace } from './api.js';
+import { draftOf, withDraft, type Draft } from './draft.js';
 import { ExportButton } from './export-button.js';
 import { ThemeSelect } from './theme-select.js';
 import { useStored } from './use-stored.js';
@@ -7,14 +9,15 @@ import { Workbench } from './workbench.js';
 
 export function App({ session }: { session: Session }): VNode {
   const [index, setIndex] = useStored('example', 0);
-  const [drafts, setDrafts] = useStored<Record<string, Workspace>>('drafts', {});
+  const [drafts, setDrafts, areDraftsKept] = useStored<Record<string, Draft | undefined>>('drafts', {});
   const example = session.examples[index];
   if (!example) throw new Error('The server sent no example.');
-  const workspace = drafts[example.id] ?? example.workspace;
+  const { id, workspace: original } = example;
+  const workspace = useMemo(() => withDraft(original, drafts[id]), [original, drafts[id]]);
   const { suggestions = [] } = example;
   const nextSuggestion = suggestions.findIndex(({ change }) => change === workspace.change) + 1;
   const edit = (fields: Partial<Workspace>): void =>
-    setDrafts((all) => ({ ...all, [example.id]: { ...(all[example.id] ?? example.workspace), ...fields } }));
+    setDrafts((all) => ({ ...all, [id]: draftOf(original, { ...withDraft(original, all[id]), ...fields }) }));
 
   return (
     <>
@@ -23,8 +26,8 @@ export function App({ session }: { session: Session }): VNode {
           <img src="icon.svg" alt="" width={22} height={22} /> rendergate <span>playground</span>
         </h1>
         <nav aria-label="Examples">
-          {session.examples.map(({ id, title }, at) => (
-            <button key={id} aria-current={at === index} onClick={() => setIndex(at)}>
+          {session.examples.map(({ title }, at) => (
+            <button key={title} aria-current={at === index} onClick={() => setIndex(at)}>
               {title}
             </button>
           ))}
@@ -47,7 +50,7 @@ export function App({ session }: { session: Session }): VNode {
                 {label}
               </button>
             ))}
-            <button title="Discard your edits to this example" onClick={() => edit(example.workspace)}>
+            <button title="Discard your edits to this example" onClick={() => edit(original)}>
               Reset
             </button>
           </div>
@@ -55,8 +58,13 @@ export function App({ session }: { session: Session }): VNode {
         {session.notices.map((notice) => (
           <p class="notice">{notice}</p>
         ))}
+        {!areDraftsKept && (
+          <p class="notice" role="alert">
+            The browser refuses to store your edits, so a reload would lose them.
+          </p>
+        )}
         <Workbench
-          key={example.id}
+          key={id}
           workspace={workspace}
           firstFile={example.openFile}
           completions={session.completions}

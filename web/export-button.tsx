@@ -37,8 +37,7 @@ function Preview({ workspace }: { workspace: Workspace }): VNode {
   return (
     <>
       <p>
-        Save <code>{test.fileName}</code> beside your configuration, then run{' '}
-        <code>rendergate validate --config PATH</code>.
+        Save <code>{test.fileName}</code>, then run <code>{test.command}</code>.
       </p>
       <pre tabIndex={0}>{test.text}</pre>
       <p class="row">

@@ -1,7 +1,13 @@
 import { useLayoutEffect, useState, type Dispatch, type StateUpdater } from 'preact/hooks';
 
-/** State that survives a reload of the tab. The key includes the token, so another server's page starts fresh. */
-export function useStored<T>(name: string, initial: T): [T, Dispatch<StateUpdater<T>>] {
+/**
+ * State that survives a reload of the tab. The key includes the token, so another server's page starts fresh.
+ * `isKept` is false while the browser refuses to store the value.
+ */
+export function useStored<T>(
+  name: string,
+  initial: T,
+): [value: T, setValue: Dispatch<StateUpdater<T>>, isKept: boolean] {
   const [key] = useState(name + location.hash);
   const [value, setValue] = useState<T>(() => {
     try {
@@ -11,10 +17,14 @@ export function useStored<T>(name: string, initial: T): [T, Dispatch<StateUpdate
       return initial;
     }
   });
+  const [isKept, setKept] = useState(true);
   useLayoutEffect(() => {
-    const save = (): void => sessionStorage.setItem(key, JSON.stringify(value));
-    addEventListener('pagehide', save);
-    return () => removeEventListener('pagehide', save);
+    try {
+      sessionStorage.setItem(key, JSON.stringify(value));
+      setKept(true);
+    } catch {
+      setKept(false);
+    }
   }, [key, value]);
-  return [value, setValue];
+  return [value, setValue, isKept];
 }

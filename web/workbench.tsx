@@ -22,7 +22,7 @@ export function Workbench(props: Props): VNode {
   const [selection, setSelection] = useState<Selection>();
   const [jump, setJump] = useState<Position>();
   const evaluation = useAnswer(evaluate, workspace);
-  const { outputs = [], diagnostics, work } = evaluation.value ?? {};
+  const { outputs = [], edits = [], diagnostics, verdict, work } = evaluation.value ?? {};
   // A half-typed template does not compile, so completion uses the last configuration that did.
   const completions = useRef(props.completions);
   completions.current = evaluation.value?.completions ?? completions.current;
@@ -55,6 +55,8 @@ export function Workbench(props: Props): VNode {
         <VerdictPane answer={evaluation} onOpen={open} onRetry={() => onEdit({})} />
         <Outputs
           outputs={outputs}
+          edits={edits}
+          refusedLine={verdict?.refusedLine}
           tab={tab}
           sourceMap={sourceMap}
           selection={selection}
@@ -63,7 +65,7 @@ export function Workbench(props: Props): VNode {
           onSelect={setSelection}
           onOpen={open}
         />
-        {work && <WorkPane work={work} onOpen={open} />}
+        {work && <WorkPane work={work} isOpen={verdict?.allowed !== false} onOpen={open} />}
       </div>
     </div>
   );

@@ -8,6 +8,8 @@ import { accessibilityViolations, DESKTOP, launchPlayground, verdictOf, type Pla
 
 let playground: Playground;
 let page: Page;
+const GREEN = 'rgb(20, 104, 58)';
+const AMBER = 'rgb(128, 80, 0)';
 const origins = new Set<string>();
 const errors: string[] = [];
 
@@ -32,6 +34,20 @@ async function tabTo(target: Locator, key = 'Tab'): Promise<void> {
 async function append(name: string, text: string): Promise<void> {
   await editor(name).press('ControlOrMeta+End');
   await page.keyboard.insertText(text);
+}
+
+async function replace(name: string, hasText: string, text: string): Promise<void> {
+  await line(name, hasText).click();
+  await press('End', 'Shift+Home');
+  await page.keyboard.insertText(text);
+}
+
+/** The share of an element that the window and the panes around it leave visible. */
+function visibleShare(selector: string, text: string): Promise<number> {
+  return page.evaluate(`new Promise((done) => {
+    const element = [...document.querySelectorAll('${selector}')].find((one) => one.textContent.includes('${text}'));
+    new IntersectionObserver(([seen]) => done(seen.intersectionRatio)).observe(element);
+  })`);
 }
 
 async function openExample(title: string): Promise<void> {
@@ -130,12 +146,117 @@ describe('the first example', () => {
     expect(await line('change.yaml', 'timeout-c').textContent()).toBe('    rendergate.dev/timeout-connect: ');
   });
 
+  test.each([
+    ['5 parsecs', /fix: +use a whole number with one of the units us, ms, s, m, h or d, such as 90s/],
+    ['99999d', /maximum value is 2147483647 ms or ~24\.8 days[^]*fix: +use at most 2147483647ms, such as 24d/],
+    ['24d', /^Allowed\n/],
+  ])('says what to write in place of the timeout %s', async (value, expected) => {
+    await button('Reset').click();
+    await replace('change.yaml', 'timeout-server', `rendergate.dev/timeout-server: ${value}`);
+    expect(await verdict()).toMatch(expected);
+  });
+
+  test('shows the refused line of the diff in a window of 1280 by 800', async () => {
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.getByRole('tab', { name: 'Diff' }).click();
+    await button('Break the timeout').click();
+    await verdict();
+    const share = await visibleShare('ins', '5 parsecs');
+    const height = await page.evaluate('document.documentElement.scrollHeight');
+    await page.setViewportSize(DESKTOP);
+    expect([share, height]).toEqual([1, 800]);
+  });
+
   test('fits a narrow window', async () => {
     await openExample('Add an Ingress');
     await page.setViewportSize({ width: 360, height: 740 });
     const width = await page.evaluate('document.documentElement.scrollWidth');
     await page.setViewportSize(DESKTOP);
     expect(width).toBe(360);
+  });
+});
+
+describe('the other examples', () => {
+  const rows = (): Promise<string[]> => page.getByLabel('Traffic impact').getByRole('row').allInnerTexts();
+
+  test('do not count requests that get a narrower rule as removed', async () => {
+    await openExample('Change an HTTPRoute');
+    await replace(
+      'change.yaml',
+      '/posts',
+      '- { path: { value: /articles }, headers: [{ name: X-Edition, value: one }] }',
+    );
+    await replace('change.yaml', 'name: web', '- { name: admin, port: 80 }');
+    expect(await verdict()).toContain('2 routes change (1 added, 1 removed, 1 backend)');
+    expect(await rows()).toEqual([
+      '-\tnews.example.com/articles\tnow 404\tHTTPRoute blog/news',
+      '+\tnews.example.com/articles with x-edition\tblog/admin:80 instead of blog/web:80\tHTTPRoute blog/news',
+    ]);
+  });
+
+  test('show warnings in another color than a plain success', async () => {
+    const color = (): Promise<string> => page.evaluate('getComputedStyle(document.querySelector(".verdict h2")).color');
+    await openExample('Add an Ingress');
+    expect(await color()).toBe(GREEN);
+    await openExample('Delete a Service');
+    expect(await verdict()).toMatch(/^Allowed with 4 warnings/);
+    expect(await color()).toBe(AMBER);
+    await expectAccessible();
+  });
+
+  test('have the TLS Secret that their Ingress names', async () => {
+    await openExample('Add an Ingress');
+    await page.getByRole('tab', { name: 'Source map' }).click();
+    await page.getByLabel('Output file').selectOption('crt-list.txt');
+    expect(await editor('crt-list.txt').innerText()).toMatch(/shop-tls.* shop\.example\.com/);
+  });
+
+  test('lead from a server line to its EndpointSlice', async () => {
+    await openExample('Add an Ingress');
+    await page.getByRole('tab', { name: 'Diff' }).click();
+    await page.locator('ins', { hasText: 'server 192.0.2.11' }).click();
+    await button('EndpointSlice shop/front-6xk2p').click();
+    expect(await traced('objects.yaml')).toContain('  name: front-6xk2p');
+    expect(await page.getByRole('status').getByRole('button').allTextContents()).toEqual([
+      expect.stringMatching(/^proxy\/servers\.eta:\d+$/),
+      'Ingress shop/checkout',
+      'EndpointSlice shop/front-6xk2p',
+    ]);
+  });
+
+  test('keep their edits over a reload, and so does a reset', async () => {
+    const titles = ['Add an Ingress', 'Change an HTTPRoute', 'Claim a used route', 'Scale without a reload'];
+    const lastLine = async (name: string): Promise<string | null> => {
+      await editor(name).press('ControlOrMeta+End');
+      return editor(name).locator('.cm-line').last().textContent();
+    };
+    for (const title of titles) {
+      await button(title).click();
+      await button('Reset').click();
+      await append('change.yaml', `# ${title}`);
+    }
+    await append('proxy/servers.eta', '<% /* kept */ %>');
+    await page.reload();
+    expect(await lastLine('proxy/servers.eta')).toBe('<% /* kept */ %>');
+    for (const title of titles) {
+      await button(title).click();
+      expect(await lastLine('change.yaml')).toBe(`# ${title}`);
+    }
+    await button('Reset').click();
+    await page.reload();
+    expect([await lastLine('proxy/servers.eta'), await lastLine('change.yaml')]).toEqual(['', '']);
+    await button('Add an Ingress').click();
+    expect(await lastLine('change.yaml')).toBe('# Add an Ingress');
+  });
+
+  test('say so if the browser has no room for an edit', async () => {
+    await page.evaluate(`for (let size = 1 << 23; size > 0; size >>= 1)
+      try { sessionStorage.setItem('filler' + size, 'x'.repeat(size)); } catch {}`);
+    await append('change.yaml', 'x'.repeat(100));
+    expect(await page.getByRole('alert').innerText()).toContain('a reload would lose them');
+    await page.evaluate('sessionStorage.clear()');
+    await button('Reset').click();
+    await page.getByRole('alert').waitFor({ state: 'detached' });
   });
 });
 
@@ -162,6 +283,21 @@ describe('writing a template', () => {
     await page.getByRole('tab', { name: 'Diff' }).click();
   });
 
+  test('shows what an edit of a template changes, apart from the proposed change', async () => {
+    await page.getByLabel('Template file').selectOption('haproxy.cfg.eta');
+    await replace('haproxy.cfg.eta', 'timeout connect', 'timeout connect 7s');
+    await verdict();
+    const changedBy = (cause: string): Promise<string[]> =>
+      page.locator('.diff section', { hasText: cause }).locator('ins, del').allTextContents();
+    expect(await changedBy('your template edits')).toEqual(['-  timeout connect 5s', '+  timeout connect 7s']);
+    expect(await changedBy('the proposed change')).toEqual([
+      '+listen shop_redis',
+      '+  bind :6379',
+      '+  server main 192.0.2.32:6379',
+    ]);
+    await page.getByLabel('Template file').selectOption('proxy.eta');
+  });
+
   test('completes the template environment', async () => {
     await append('proxy.eta', '<%= ');
     await page.keyboard.type('resources.co');
@@ -183,7 +319,10 @@ describe('writing a template', () => {
 
   test('reports an endless template, and evaluates the next edit', async () => {
     await append('proxy.eta', '<% for (;;) {} %>');
-    expect(await verdict()).toMatch(/^Not reviewed[^]*(longer than|timeout|did not finish)/);
+    // The render's own limit, which starts further attempts on a busy machine, has another message.
+    expect(await verdict()).toMatch(
+      /^Not reviewed[^]*proxy of configmaps shop\/postgres did not finish within 3 s[^]*proxy\.eta:1/,
+    );
     await press('Shift+Home', 'Backspace');
     expect(await verdict()).toMatch(/^Allowed/);
   });

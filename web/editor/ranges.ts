@@ -1,4 +1,4 @@
-import type { ChangeSpec, Text } from '@codemirror/state';
+import type { Text } from '@codemirror/state';
 
 export interface Place {
   readonly line: number;
@@ -12,8 +12,15 @@ export function rangeAt(doc: Text, { line, column }: Place): { from: number; to:
   return { from: from + Math.max(0, start), to };
 }
 
+/** New text for the characters from one offset to another. */
+export interface Replacement {
+  readonly from: number;
+  readonly to: number;
+  readonly insert: string;
+}
+
 /** Replaces only the part that differs, which preserves the cursor and the scroll position. */
-export function replacement(before: string, after: string): ChangeSpec | undefined {
+export function replacement(before: string, after: string): Replacement | undefined {
   if (before === after) return undefined;
   const shared = Math.min(before.length, after.length);
   let prefix = 0;

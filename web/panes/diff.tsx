@@ -1,26 +1,43 @@
 import type { VNode } from 'preact';
-import type { Hunk, OutputFile } from '../api.js';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import type { Hunk, OutputDiff } from '../api.js';
 import type { OutputLine } from '../source-map.js';
 
 interface Props {
-  readonly outputs: readonly OutputFile[];
+  /** The effect of the proposed change, and that of the edits of the templates. */
+  readonly outputs: readonly OutputDiff[];
+  readonly edits: readonly OutputDiff[];
+  readonly refusedLine?: string;
   readonly onTrace: (line: OutputLine) => void;
 }
 
-export function Diff({ outputs, onTrace }: Props): VNode {
-  const changed = outputs.filter(({ status }) => status !== 'unchanged');
-  if (changed.length === 0) return <p class="empty">No output changes. The Source map tab shows the whole files.</p>;
+export function Diff({ outputs, edits, refusedLine, onTrace }: Props): VNode {
+  const pane = useRef<HTMLDivElement>(null);
+  const files = [
+    ...edits.map((file) => ({ ...file, cause: 'by your template edits' })),
+    ...outputs.flatMap((file) => (file.status === 'unchanged' ? [] : { ...file, cause: 'by the proposed change' })),
+  ];
+  const changed = files.flatMap(({ hunks }) => hunks.flatMap(({ lines }) => lines)).filter((text) => text[0] !== ' ');
+  const refused = changed.findIndex((text) => text[0] === '+' && text.slice(1).trim() === refusedLine);
+  const shown = Math.max(0, refused);
+  // Only another line moves the pane, so that it stays where the user has scrolled it while they type.
+  useLayoutEffect(() => {
+    const line = pane.current?.querySelectorAll<HTMLElement>('.line.good, .line.bad')[shown];
+    if (line && pane.current) pane.current.scrollTop = line.offsetTop - pane.current.clientHeight / 3;
+  }, [shown, changed[shown]]);
+
+  if (files.length === 0) return <p class="empty">No output changes. The Source map tab shows the whole files.</p>;
   return (
-    <div class="scroll diff" tabIndex={0}>
-      {changed.map(({ name, status, hunks }) => (
-        <div key={name}>
+    <div class="scroll diff" tabIndex={0} ref={pane}>
+      {files.map(({ name, status, hunks, cause }) => (
+        <section key={name + cause}>
           <h3>
-            {name} <small>{status}</small>
+            {name} <small>{`${status} ${cause}`}</small>
           </h3>
           {hunks.map((hunk) => (
             <HunkLines hunk={hunk} onTrace={(line) => onTrace({ output: name, line })} />
           ))}
-        </div>
+        </section>
       ))}
     </div>
   );

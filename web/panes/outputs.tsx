@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { OutputFile, Position, SourceMap } from '../api.js';
+import type { OutputDiff, OutputFile, Position, SourceMap } from '../api.js';
 import { Editor } from '../editor/editor.js';
 import { viewing } from '../editor/extensions.js';
 import { count, formatPosition } from '../format.js';
@@ -13,6 +13,8 @@ export type OutputTab = 'diff' | 'map';
 
 interface Props {
   readonly outputs: readonly OutputFile[];
+  readonly edits: readonly OutputDiff[];
+  readonly refusedLine?: string;
   readonly tab: OutputTab;
   readonly sourceMap: Answer<SourceMap>;
   readonly selection?: Selection;
@@ -56,7 +58,7 @@ export function Outputs(props: Props): VNode {
       tools={tab === 'map' ? fileSelect : <small>click a line for its source</small>}
     >
       {!file && <p class="empty">The outputs appear here when the templates render.</p>}
-      {file && tab === 'diff' && <Diff outputs={outputs} onTrace={showInMap} />}
+      {file && tab === 'diff' && <Diff {...props} onTrace={showInMap} />}
       {file && tab === 'map' && (
         <>
           <Editor

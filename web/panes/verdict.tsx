@@ -23,10 +23,8 @@ function headline({ value, error }: Answer<Evaluation>): [title: string, tone: '
       : ['No change to review', 'neutral'];
   if (!verdict.allowed) return ['Denied', 'bad'];
   if (verdict.notJudged !== undefined) return ['Not judged', 'warning'];
-  return [
-    verdict.warnings.length > 0 ? `Allowed with ${count(verdict.warnings.length, 'warning')}` : 'Allowed',
-    'good',
-  ];
+  const { length } = verdict.warnings;
+  return length > 0 ? [`Allowed with ${count(length, 'warning')}`, 'warning'] : ['Allowed', 'good'];
 }
 
 export function VerdictPane({ answer, onOpen, onRetry }: Props): VNode {

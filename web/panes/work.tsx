@@ -9,15 +9,15 @@ type Open = (position: Position) => void;
 
 const isAffected = ({ state }: Instance): boolean => state !== 'reused';
 
-/** One square for each instance, which is one component applied to one object. */
-export function WorkPane({ work, onOpen }: { work: Work; onOpen: Open }): VNode {
+/** One square for each instance, which is one component applied to one object. Closed, it leaves its room to a denial. */
+export function WorkPane({ work, isOpen, onOpen }: { work: Work; isOpen: boolean; onOpen: Open }): VNode {
   const components = work.components
     .filter(({ instances }) => instances.length > 0)
     .sort((a, b) => Number(b.instances.some(isAffected)) - Number(a.instances.some(isAffected)));
   const removed = components.flatMap(({ instances }) => instances).filter(({ state }) => state === 'removed').length;
   return (
-    <section class="pane work" aria-label="What ran again">
-      <div class="bar">
+    <details class="pane work" aria-label="What ran again" open={isOpen}>
+      <summary class="bar">
         <h2>
           What ran again <small>one square per template and object</small>
         </h2>
@@ -29,7 +29,7 @@ export function WorkPane({ work, onOpen }: { work: Work; onOpen: Open }): VNode 
             </>
           )}
         </small>
-      </div>
+      </summary>
       <div class="scroll padded" tabIndex={0}>
         <table>
           <tbody>
@@ -39,7 +39,7 @@ export function WorkPane({ work, onOpen }: { work: Work; onOpen: Open }): VNode 
           </tbody>
         </table>
       </div>
-    </section>
+    </details>
   );
 }
 
