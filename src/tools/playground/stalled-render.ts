@@ -29,9 +29,10 @@ export async function unlessStalled<T>(engine: Engine, work: Promise<T>): Promis
   let polls = 0;
   const timer = setInterval(() => {
     const { progress } = engine.host;
-    const step = `${progress.stage} ${progress.done} ${progress.instance}`;
-    const isInTemplate = progress.stage === 'instances' || progress.stage === 'outputs';
-    polls = isInTemplate && step === last ? polls + 1 : 0;
+    if (progress.stage !== 'instances' && progress.stage !== 'outputs') return;
+    // The count goes on if a new attempt reaches the same template.
+    const step = `${progress.stage} ${progress.instance}`;
+    polls = step === last ? polls + 1 : 0;
     last = step;
     if (polls * POLL_MS >= LIMIT_MS) stalled.reject(stalledAt(progress, engine));
   }, POLL_MS);
