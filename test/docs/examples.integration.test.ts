@@ -8,6 +8,7 @@ import { DOUBT } from '../mistakes/doubtful-values.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import {
+  DESIGN_NOTES,
   LOGINS,
   PAGES,
   PROMETHEUS_TUTORIAL,
@@ -28,7 +29,7 @@ beforeEach(() => {
 });
 afterEach(() => scratch.remove());
 
-const WITH_COMMANDS = PAGES.filter(
+const WITH_COMMANDS = [...PAGES, ...DESIGN_NOTES].filter(
   (page) =>
     ![TUTORIAL, PROMETHEUS_TUTORIAL, SHARED_GATEWAY_GUIDE, TWO_CLASSES, ...TASKS, ...LOGINS].includes(page) &&
     read(page).includes('```console'),

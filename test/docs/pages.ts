@@ -19,6 +19,14 @@ export const PAGES: readonly string[] = [
   ...readdirSync(join(PROJECT_ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`),
 ].filter((path) => path.endsWith('.md'));
 
+/** For contributors: the design of one part, beside its code. */
+export const DESIGN_NOTES: readonly string[] = readdirSync(join(PROJECT_ROOT, 'src'), {
+  recursive: true,
+  encoding: 'utf8',
+})
+  .filter((name) => name.endsWith('README.md'))
+  .map((name) => `src/${name}`);
+
 /** The page whose commands need a cluster. */
 export const TUTORIAL = 'docs/getting-started/first-ingress.md';
 

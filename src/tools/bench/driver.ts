@@ -67,11 +67,11 @@ export class Driver {
     const title = namespace === '' ? name : `${namespace}/${name}`;
     return this.engine.host.withRenders(async (handles) => {
       const started = performance.now();
-      const reviewResult = await this.engine.judge(
+      const result = await this.engine.judge(
         { change, label, title, objectUid: '', dryRun: true },
         { handles, budgetMs: CHECK_TIMEOUT_MS, isolated: true },
       );
-      return { ...reviewResult, ms: performance.now() - started };
+      return { ...result, ms: performance.now() - started };
     });
   }
 }

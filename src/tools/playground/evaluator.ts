@@ -93,9 +93,9 @@ export class Evaluator {
   }
 
   #describe({ config, files }: Baseline, review: Review): Pick<Evaluation, 'verdict' | 'impact' | 'reload' | 'work'> {
-    const { rendered, reviewResult } = review;
+    const { rendered, result } = review;
     const verdict = kubectlVerdict(review, config.admission);
-    const isAllowed = reviewResult.verdict.kind === 'allowed';
+    const isAllowed = result.verdict.kind === 'allowed';
     if (rendered === undefined) return isAllowed ? { verdict } : { verdict, reload: NOT_ADMITTED };
     const reload = isAllowed ? reloadOf(files, rendered.files, config, this.options.haproxyVersion) : NOT_ADMITTED;
     // Another program's configuration need not carry traffic.

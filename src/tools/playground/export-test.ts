@@ -30,7 +30,7 @@ export function exportTest(
   { workspace, baseline, review, diagnostics }: Run,
   started: OnDisk | undefined,
 ): ExportedTest {
-  const isDenied = review?.reviewResult.verdict.kind === 'denied';
+  const isDenied = review?.result.verdict.kind === 'denied';
   if (baseline === undefined || hasErrors(baseline.diagnostics) || (hasErrors(diagnostics) && !isDenied))
     throw new UsageError('correct the errors before you export a test');
   const isServed = servedPredicate(baseline, review);
@@ -63,7 +63,7 @@ export function exportTest(
 
 /** `validate` refuses objects that are not watched, and kinds of which no object is served, because they prove nothing. */
 function servedPredicate({ config, engine }: Baseline, review: Review | undefined): (object: EditorObject) => boolean {
-  const { verdict, warnings = [] } = review?.reviewResult ?? {};
+  const { verdict, warnings = [] } = review?.result ?? {};
   const expectsEffect = verdict?.kind === 'denied' || warnings.length > 0;
   const after = new OfflineCluster();
   after.apply([...engine.cluster.objects(), ...(review?.rendered ? [review.rendered.change] : [])]);
@@ -89,8 +89,8 @@ function renderTest({ files }: Baseline): object {
   return { name: 'renders the objects', assert: { checker: 'passes', outputs: Object.fromEntries(outputs) } };
 }
 
-function changeTest(baseline: Baseline, { object, operation, reviewResult, rendered }: Review): object {
-  const { verdict, warnings } = reviewResult;
+function changeTest(baseline: Baseline, { object, operation, result, rendered }: Review): object {
+  const { verdict, warnings } = result;
   const name = `${verdict.kind === 'allowed' ? 'allows' : 'denies'} ${operation} of ${object.range.label}`;
   const change = { [operation === 'DELETE' ? 'delete' : 'apply']: JSON.parse(object.text) as unknown };
   if (verdict.kind !== 'allowed') {

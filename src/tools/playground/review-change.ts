@@ -23,7 +23,7 @@ export interface Review {
   /** The stored object that a deletion names. */
   readonly deleted: EditorObject | undefined;
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
-  readonly reviewResult: ReviewResult;
+  readonly result: ReviewResult;
   /** Why rendergate ignores the object. */
   readonly ignored: string | undefined;
   /** Absent if the change does not render or is not watched. */
@@ -71,21 +71,21 @@ export async function reviewChange(
       : undefined;
   const change = reviewed?.change ?? (place && { ...place, text: isDelete ? undefined : place.text });
   // A dry run, so that one edit does not affect the next.
-  const reviewResult =
+  const result =
     reviewed === undefined
       ? await withoutWebhook(engine, change, handles)
       : await engine.judge({ ...reviewed, dryRun: true }, { handles });
-  const { render, faults = [] } = reviewResult;
+  const { render, faults = [] } = result;
   if (faults.length > 0) {
     const byRef = new Map([...stored.byRef, ...parsed.byRef]);
     diagnostics.push(...faults.flatMap((fault) => faultDiagnostics(fault, byRef)));
   }
-  const review = { object, deleted, operation, reviewResult, ignored } as const;
+  const review = { object, deleted, operation, result, ignored } as const;
   if (render === undefined || change === undefined) return review;
   const [files, work, impact] = await Promise.all([
     host.request('files', { render, all: true }),
     host.request('reviewWork', { render }),
-    impactOf(reviewResult, engine),
+    impactOf(result, engine),
   ]);
   return { ...review, rendered: { change, files, work, impact } };
 }

@@ -12,14 +12,14 @@ const ACTIONS = { CREATE: 'creating', UPDATE: 'patching', DELETE: 'deleting' } a
 
 /** The output of kubectl, without the copy of the patch that it prints when an update fails. */
 export function kubectlVerdict(review: Review, { mode }: AdmissionSettings): Verdict {
-  const { verdict } = review.reviewResult;
-  const warnings = [...review.reviewResult.warnings];
+  const { verdict } = review.result;
+  const warnings = [...review.result.warnings];
   if (mode === 'warn' && verdict.kind !== 'allowed')
     warnings.unshift(warningLine(`would be ${verdict.kind}: ${verdict.message}`));
   const allowed = mode === 'warn' || verdict.kind === 'allowed';
   const result = allowed ? success(review) : failure(review, verdict);
   const notJudged = allowed ? whyNotJudged(review) : undefined;
-  const refusedLine = review.reviewResult.faults?.[0]?.rendered;
+  const refusedLine = review.result.faults?.[0]?.rendered;
   return {
     allowed,
     ...(refusedLine !== undefined && { refusedLine }),
@@ -30,7 +30,7 @@ export function kubectlVerdict(review: Review, { mode }: AdmissionSettings): Ver
   };
 }
 
-function whyNotJudged({ object, ignored, reviewResult: { verdict } }: Review): string | undefined {
+function whyNotJudged({ object, ignored, result: { verdict } }: Review): string | undefined {
   if (ignored !== undefined) return `rendergate does not serve this ${object.kind}: ${ignored}`;
   if (verdict.kind === 'unjudged') return 'the review gave no verdict, and admission.mode is warn';
   const isBypassed = verdict.kind === 'allowed' && verdict.reason === 'out-of-scope';

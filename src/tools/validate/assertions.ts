@@ -30,18 +30,18 @@ export class AssertionRunner {
     private readonly snapshots: Snapshots,
   ) {}
 
-  async run(reviewResult: Reviewed | undefined): Promise<readonly Failure[]> {
+  async run(result: Reviewed | undefined): Promise<readonly Failure[]> {
     const { outputs = {}, publications = [], status = {}, conditions = {} } = this.test.assert;
-    if (reviewResult !== undefined) this.#verdict(reviewResult);
+    if (result !== undefined) this.#verdict(result);
     await this.#quarantine();
     // This is not the render that the test describes. Other failures would be noise, and snapshots must not record it.
     if (this.#failures.length > 0) return this.#failures;
-    if (reviewResult !== undefined) {
-      this.#text('message', messageOf(reviewResult));
-      this.#text('warnings', joinLines(reviewResult.warnings));
-      this.#impact(reviewResult);
+    if (result !== undefined) {
+      this.#text('message', messageOf(result));
+      this.#text('warnings', joinLines(result.warnings));
+      this.#impact(result);
     }
-    this.#executed((reviewResult ?? this.rendered).executed);
+    this.#executed((result ?? this.rendered).executed);
     this.#events();
     publications.forEach((expected, index) => this.#publication(expected, ['publications', index]));
     for (const [object, expected] of Object.entries(status)) this.#status(object, expected);
@@ -52,11 +52,11 @@ export class AssertionRunner {
     return this.#failures;
   }
 
-  #verdict(reviewResult: ReviewResult): void {
+  #verdict(result: ReviewResult): void {
     const { verdict = 'allowed' } = this.test.assert;
-    const { kind } = reviewResult.verdict;
+    const { kind } = result.verdict;
     if (kind === verdict) return;
-    const message = `expected the change to be ${verdict}, but it was ${kind}\n${messageOf(reviewResult)}`;
+    const message = `expected the change to be ${verdict}, but it was ${kind}\n${messageOf(result)}`;
     this.#fail(['verdict'], { message: message.trimEnd() });
   }
 

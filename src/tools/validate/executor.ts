@@ -83,11 +83,10 @@ export class Executor {
     if (scope.kind === 'outside') return withoutWork({ kind: 'allowed', reason: scope.reason });
     await this.#host.accept(base.render);
     // A dry run stays out of the ledger, whose entries would outlive the test.
-    const reviewResult = await this.#engine.judge({ ...scope.change, dryRun: true }, { isolated: true });
+    const result = await this.#engine.judge({ ...scope.change, dryRun: true }, { isolated: true });
     this.#requireHttpFixtures();
-    if (reviewResult.verdict.kind === 'unjudged')
-      throw new TestAborted('error', { message: reviewResult.verdict.message });
-    return { ...reviewResult, impact: await impactOf(reviewResult, this.#engine, ALL_IMPACTS) };
+    if (result.verdict.kind === 'unjudged') throw new TestAborted('error', { message: result.verdict.message });
+    return { ...result, impact: await impactOf(result, this.#engine, ALL_IMPACTS) };
   }
 
   /** Runs the checker on the whole output. */
