@@ -48,6 +48,13 @@ describe('an update that breaks routes which it still asks for', () => {
     expect(message).toMatch(/fix: +change or remove it/);
   });
 
+  it('is denied if it also narrows the rule', async () => {
+    const matches = [{ ...cart.matches[0], headers: [{ name: 'x-edition', value: 'one' }] }];
+    const { allowed, message } = await cluster.review(route([{ ...cart, matches, ...UNSUPPORTED }, pay, broken]));
+    expect(allowed).toBe(false);
+    expect(message).toContain('this would break api.test/cart with x-edition\n');
+  });
+
   const glob = { matches: [{ path: { type: 'Glob', value: '/cart*' } }] };
   const bucket = { backendRefs: [backendRef('web', { kind: 'Bucket' })] };
   const resource = { host: 'office.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend: {} }] } };
