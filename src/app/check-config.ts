@@ -2,6 +2,7 @@ import pino from 'pino';
 import type { ConfigVerdict } from '../admission/config-review.js';
 import type { Checker } from '../check/checker.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { timeAdvice } from '../haproxy/time-advice.js';
 import { OfflineCluster } from '../manifests/offline-cluster.js';
 import { type ReconcileReport, STAYS } from '../reconcile/coordinator.js';
 import { unlessAborted } from '../util/limited-signal.js';
@@ -60,7 +61,9 @@ function verdictOf(
     return lacksContent
       ? { kind: 'unchecked', message: 'it reads a URL, which a review does not fetch' }
       : { kind: 'passed' };
-  const message = problem.replace(', and the error cannot be traced to an object', '');
+  const cause = problem.replace(', and the error cannot be traced to an object', '');
+  const advice = timeAdvice(cause);
+  const message = advice === undefined ? cause : `${cause}; ${advice}`;
   // Objects may add the listeners, and URLs the missing values.
   const needsInputs = lacksContent || (result === 'refused' && message.includes('no section has a bind line'));
   return { kind: result === 'unchecked' || needsInputs ? 'unchecked' : 'refused', message };

@@ -8,6 +8,7 @@ const ADVICE: readonly (readonly [message: RegExp, fix: string])[] = [
   [/\btimer overflow\b/, 'use at most that maximum'],
   [/\btimer underflow\b/, 'use at least that minimum'],
   [/\bunexpected character\b.*\b(?:timeout|delay|inter|fastinter|downinter|slowstart)\b/, FORM],
+  [/'timeout [\w-]+' : unexpected extra argument\b/, FORM],
 ];
 
 /** How to correct the value that a message of HAProxy is about. Undefined unless the value is a time. */

@@ -49,6 +49,12 @@ describe('the review of a RenderConfig runs the checker', () => {
   it.each<[string, object, object]>([
     ['a good one', {}, allowedWith()],
     ['a refused setting', BAD, deniedWith(NAMED)],
+    ['a time with a space', BAD, deniedWith('; use a whole number with one of the units')],
+    [
+      'too long a time',
+      { extraContext: { defaults: { 'timeout server': '99999d' } } },
+      deniedWith('; use at most 2147483647ms'),
+    ],
     ["no unknown caller's template", NEW_TEMPLATE, allowedWith('it has new templates')],
     ['a line that loads code', { extraContext: { global: { 'lua-load': 'x.lua' } } }, allowedWith("'lua-load'")],
   ])('on %s', async (_name, spec, expected) => {
