@@ -165,7 +165,12 @@ describe('kubectl with the webhook on a real kube-apiserver', () => {
       /^Error from server \(BadRequest\): error when creating "STDIN": .*"validate\.rendergate\.dev" denied the request: ingresses shop\/slow/,
     );
     expect(first).toMatch(/metadata\.annotations\["rendergate\.dev\/timeout-server"\]: unexpected character ' '/);
-    for (const part of ['line: ', 'from:   template backends, proxy/backends.eta:', 'effect: ', 'fix:    correct '])
+    for (const part of [
+      'line: ',
+      'from:   template backends, proxy/backends.eta:',
+      'effect: ',
+      'fix:    use a whole number ',
+    ])
       expect(lines.some((line) => line.startsWith(part))).toBe(true);
   });
 
