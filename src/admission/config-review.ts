@@ -54,7 +54,7 @@ export class ConfigReviews {
   constructor(private readonly options: ConfigReviewOptions) {}
 
   /** Never rejects. */
-  async review({ request }: { readonly request: AdmissionRequest }, call: ReviewTimes): Promise<ReviewResult> {
+  async review(request: AdmissionRequest, call: ReviewTimes): Promise<ReviewResult> {
     const review = isConfigReview(request) ? reviewConfig : reviewMounted;
     try {
       const result = await this.#share.spend(() => review(request, this.options, call));

@@ -41,7 +41,7 @@ export class Webhook {
     // 3 to 6. Judge, within the deadline. A change of a watched object waits in the queue, and takes the steps below.
     let result: ReviewResult;
     if (review.kind === 'change') result = await review.admission.schedule(review, call, judge);
-    else if (review.kind === 'config') result = await this.#configs.review(review, call);
+    else if (review.kind === 'config') result = await this.#configs.review(review.request, call);
     else result = review.result;
 
     // 7. Answer.

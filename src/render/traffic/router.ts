@@ -235,7 +235,7 @@ export function samplePath({ path, pathType, regex }: Requests): string {
   return (regex.prefix || '/') + (regex.isWhole === true ? '*' : '');
 }
 
-export function samePath(left: Requests, right: Requests): boolean {
+function samePath(left: Requests, right: Requests): boolean {
   if (left.pathType !== right.pathType) return false;
   return left.regex === undefined ? left.path === right.path : left.regex.source === right.regex?.source;
 }
