@@ -67,6 +67,14 @@ describe('the real checker', () => {
     expect(outcome).toMatchObject({ kind: 'passed', warnings: [{ severity: 'warning', file: 'haproxy.cfg' }] });
   });
 
+  it('leaves out the warning that a hash was slow, which depends on the load', async () => {
+    const users = ['userlist staff', `  user a password $5$rounds=400000$salt$${'A'.repeat(43)}`];
+    const frontend = ['frontend f', '  bind :8080', '  http-request deny'];
+    expect(await check(config(...users, ...frontend))).toMatchObject({ kind: 'passed', warnings: [] });
+    const warned = await check(config(...users, ...frontend, '  http-request deny'));
+    expect(warned).toMatchObject({ kind: 'passed', warnings: [{ line: 11 }] });
+  });
+
   it('refuses an unknown keyword and a missing backend at their lines', async () => {
     expect(await check(config('backend b', '  blance roundrobin'))).toMatchObject({
       kind: 'refused',

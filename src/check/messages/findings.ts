@@ -33,6 +33,12 @@ const MOST_QUOTED_LINES = 10;
 /** HAProxy's summary lines, which only refer to earlier messages. */
 const SUMMARY = /^(?:Error\(s\) found in configuration file|Fatal errors found in configuration)/;
 
+/**
+ * HAProxy times each password's hash by the clock, so on a busy machine it warns of any hash. A verdict must not depend on
+ * the load, and the shipped templates limit a hash's cost themselves.
+ */
+const TIMED_WARNING = /^parsing \[[^\]]*\] ?: the hash algorithm used for this password takes \d+ milliseconds/;
+
 /** Paths in a message: quoted, or words of their own. */
 const PATH = /'([^']+)'|"([^"]+)"|<([^<>]+)>|([^\s'"<>]+)/g;
 
@@ -84,11 +90,14 @@ export function parseWarnings(
   { place, words = [] }: CheckMessages = {},
 ): CheckFinding[] {
   const lines = new CheckLines(files);
-  const ofHaproxy = [...new Set(splitMessages(output).map(({ text }) => text))].slice(0, MOST_FINDINGS);
+  const ofHaproxy = [...new Set(splitMessages(output).map(({ text }) => text))];
   const isOfOtherChecker = ofHaproxy.length === 0;
   const messages = isOfOtherChecker
     ? otherCheckerWarnings(output, lines, place)
-    : ofHaproxy.map((text) => placeMessage(text, lines));
+    : ofHaproxy
+        .filter((text) => !TIMED_WARNING.test(text))
+        .slice(0, MOST_FINDINGS)
+        .map((text) => placeMessage(text, lines));
   const unplaced = messages.filter((message) => message.place === undefined).slice(0, MOST_SEARCHES);
   return messages
     .flatMap((message) => (unplaced.includes(message) ? placeByQuotation(message, lines) : [message]))
