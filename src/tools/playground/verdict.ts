@@ -1,5 +1,5 @@
 import type { Rejection } from '../../admission/verdict.js';
-import { warningLine } from '../../admission/messages.js';
+import { warnModeWarning } from '../../admission/messages.js';
 import { statusOf } from '../../admission/answer.js';
 import { DEPENDENCY_WEBHOOK_NAME, WEBHOOK_NAME } from '../../cluster/webhook/webhook-configuration.js';
 import type { AdmissionSettings } from '../../config/render-config.js';
@@ -14,8 +14,7 @@ const ACTIONS = { CREATE: 'creating', UPDATE: 'patching', DELETE: 'deleting' } a
 export function kubectlVerdict(review: Review, { mode }: AdmissionSettings): Verdict {
   const { verdict } = review.result;
   const warnings = [...review.result.warnings];
-  if (mode === 'warn' && verdict.kind !== 'allowed')
-    warnings.unshift(warningLine(`would be ${verdict.kind}: ${verdict.message}`));
+  if (mode === 'warn' && verdict.kind !== 'allowed') warnings.unshift(warnModeWarning(verdict));
   const allowed = mode === 'warn' || verdict.kind === 'allowed';
   const result = allowed ? success(review) : failure(review, verdict);
   const notJudged = allowed ? whyNotJudged(review) : undefined;

@@ -161,6 +161,20 @@ describe('evaluation', () => {
     expect((await evaluate(example('new-ingress'))).verdict).not.toHaveProperty('notJudged');
   });
 
+  it('does not say in warn mode that an admitted change was not admitted', async () => {
+    const local = example('local');
+    const files = {
+      ...local.files,
+      'rendergate.yaml': `${local.files['rendergate.yaml']}  admission: { mode: warn }\n`,
+    };
+    const { verdict } = await evaluate({ ...local, files, change: example('new-ingress', 0).change });
+    expect(verdict).toMatchObject({
+      allowed: true,
+      warnings: [expect.stringMatching(/^would be denied: .*5 parsecs/)],
+    });
+    expect(verdict.text).not.toContain('effect:');
+  });
+
   it('allows, warns about and denies an HTTPRoute', async () => {
     const moved = await evaluate(example('route'));
     expect(moved).toMatchObject({
