@@ -6,7 +6,7 @@ import { internalObjectsOf, internalSitesOf } from './internal-sites.js';
 import { type Keys, UPSTREAM_NAME } from './keys.js';
 import { type Pod, PORTS, ZONES } from './network.js';
 import { endpointSlice, HOSTILE, route, SAME_ZONE, service, EDGE_GATEWAY, site, times } from './objects.js';
-import { withHints, withTerminating } from './objects.js';
+import { PATH, withHints, withTerminating } from './objects.js';
 import { sharedObjectsOf, sharedSitesOf, type Stage } from './shared-sites.js';
 
 /** Services with Pods. `marker` gets a new Pod with every change, which shows when the change is published. */
@@ -19,6 +19,8 @@ const HINTS = [[ZONES.own], [ZONES.other], [ZONES.own], [ZONES.other, ZONES.own]
 
 /** The edge Gateway has a listener for each of these Secrets of the hostile tenant. */
 export const HOSTILE_LISTENERS = ['evil-0', 'evil-1', 'evil-2'] as const;
+/** The hostile tenant may serve this path of www.shop.test. */
+export const DELEGATED_PATH = `${PATH}/admin`;
 export const CREDENTIALS = { authorization: `Basic ${btoa('staff:password')}` };
 const PASSWORD_FILE = 'staff:$1$abcdefgh$G//4keteveJp0qb8z2DxG/';
 
@@ -236,6 +238,7 @@ function edge({ gatewayRevision }: State, { keys, listeners }: Fixtures): object
 
 function shop(state: State, { keys, allowedClient }: Fixtures): object[] {
   const allowList = { 'allow-source-range': allowedClient };
+  const delegation = { 'delegate-hosts': `www.shop.test${DELEGATED_PATH}=${HOSTILE}` };
   const canary = (weight: number): Record<string, string> => ({ canary: 'true', 'canary-weight': String(weight) });
   return [
     tlsSecret('shop/tls', keys.site[state.certificate]),
@@ -244,7 +247,7 @@ function shop(state: State, { keys, allowedClient }: Fixtures): object[] {
     referenceGrant('shop', 'edge', { kind: 'Gateway', namespace: 'edge' }, { kind: 'Secret' }),
     service('shop/scaled-to-zero'),
     service('shop/external', { type: 'ExternalName', externalName: 'external.test' }),
-    site('shop/www', 'www.shop.test', 'web', RELEASES[state.release % RELEASES.length], 'tls'),
+    site('shop/www', 'www.shop.test', 'web', { ...RELEASES[state.release % RELEASES.length], ...delegation }, 'tls'),
     site('shop/admin', 'admin.shop.test', 'web', allowList),
     site('shop/staff', 'staff.shop.test', 'web', { 'auth-secret': 'staff', 'ssl-redirect': 'false' }),
     site('shop/news', 'news.shop.test', 'web', state.isNewsRestricted ? allowList : {}),
