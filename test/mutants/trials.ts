@@ -10,6 +10,8 @@ import type { ScopeMutant } from './scope-mutants.js';
 export const DEFAULT_SEED = 1_000;
 /** A mutant may make a render endless. */
 const TIMEOUT_MS = 300_000;
+/** Enough for all eight batches of a search, so that a change of the generator only makes it longer. */
+const ACCESS_TIMEOUT_MS = 1_800_000;
 
 /** A mutant and the campaign that has to catch it. */
 export interface Trial {
@@ -18,6 +20,7 @@ export interface Trial {
   readonly campaign: string;
   /** Arguments of a run that ends at the first finding. */
   readonly search: string;
+  readonly timeoutMs?: number;
   /** Reads the oracle's own failure from the output. A crash or a timeout is not a finding. */
   findingIn(output: string): Finding | undefined;
 }
@@ -100,6 +103,7 @@ export function accessTrial(mutant: AccessMutant): Trial {
     mutant,
     campaign: 'isolation',
     search: `${common} --seed ${first} --histories 112 --batch-size 14 --jobs 1 --only ${pattern}`,
+    timeoutMs: ACCESS_TIMEOUT_MS,
     findingIn(output) {
       const [, seed, message = ''] = /^VIOLATION of \w+ in history (\d+): (.*)/m.exec(output) ?? [];
       if (seed === undefined) return undefined;
@@ -111,9 +115,10 @@ export function accessTrial(mutant: AccessMutant): Trial {
 /** Runs without a mutant, by their command line. Many mutants are caught by the same history. */
 const controls = new Map<string, Promise<Run>>();
 
-export async function judge(copy: ProjectCopy, { mutant, campaign, search, findingIn }: Trial): Promise<Verdict> {
+export async function judge(copy: ProjectCopy, trial: Trial): Promise<Verdict> {
+  const { mutant, campaign, search, findingIn } = trial;
   // The fuzzer saves a failed history in its working directory.
-  const run = (root: string, args: string): Promise<Run> => runCampaign(root, campaign, args, copy.root);
+  const run = (root: string, args: string): Promise<Run> => runCampaign(root, trial, args, copy.root);
   const { output } = await copy.withMutant(mutant, () => run(copy.root, search));
   const finding = findingIn(output);
   if (finding === undefined) return { isCaught: false, reason: `${campaign} ${search} printed:\n${excerpt(output)}` };
@@ -127,10 +132,11 @@ export async function judge(copy: ProjectCopy, { mutant, campaign, search, findi
   return { isCaught: true, reason: `seed ${finding.seed}, ${finding.message.slice(0, 160)}` };
 }
 
-function runCampaign(root: string, campaign: string, args: string, cwd: string): Promise<Run> {
+function runCampaign(root: string, trial: Trial, args: string, cwd: string): Promise<Run> {
+  const { campaign, timeoutMs: timeout = TIMEOUT_MS } = trial;
   const command = [join(root, 'dist/test', campaign, 'main.js'), ...args.split(' ')];
   return new Promise((resolve) => {
-    execFile(process.execPath, command, { cwd, timeout: TIMEOUT_MS, maxBuffer: Infinity }, (error, stdout, stderr) =>
+    execFile(process.execPath, command, { cwd, timeout, maxBuffer: Infinity }, (error, stdout, stderr) =>
       resolve({ hasPassed: error === null, output: `${stderr}\n${stdout}` }),
     );
   });
