@@ -77,7 +77,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'withRouteCase(responses, expressions.length > 0)',
     replace: 'responses',
     message: /a denied path|a fixed response/,
-    seed: 219,
+    seed: 304,
   },
   {
     what: 'access: paths: a server-snippet that is not understood leaves its siblings open',
@@ -154,7 +154,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     replace: '',
     also: [{ file: HEADERS, find: "RESERVED = ['ssl-client-', ", replace: 'RESERVED = [' }],
     message: /forged x-copy-of-ssl-client-subject-dn/,
-    seed: 103,
+    seed: 45,
   },
   {
     what: 'access: headers: a copy with underscores reaches the authentication service',

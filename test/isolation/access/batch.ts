@@ -47,6 +47,8 @@ export interface BatchOptions extends InstallationOptions {
   readonly keys: AccessKeys;
   readonly tally: Tally;
   readonly coverage: Coverage;
+  /** Only the violations that match count. */
+  readonly only?: RegExp;
 }
 
 export class Batch {

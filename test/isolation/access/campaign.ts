@@ -20,11 +20,9 @@ import {
 /** In a campaign of this length, every pair of features has to serve requests on one host. */
 const LONG_CAMPAIGN = 2_000;
 
-export interface AccessOptions extends CampaignOptions {
+export interface AccessOptions extends CampaignOptions, Pick<BatchOptions, 'only'> {
   readonly batchSize: number;
   readonly rounds: number;
-  /** Only the violations that match count. */
-  readonly only?: RegExp;
 }
 
 /** Runs the histories with the seeds from `seed` on. Each job takes one batch after another. */
@@ -81,7 +79,6 @@ async function runBatch(seeds: readonly number[], options: AccessOptions & Batch
     onViolation(`${heading()} of ${error.property} in a batch: ${error.message}\n${details}`);
   } finally {
     for (const { property, seed, message, details } of batch.findings) {
-      if (options.only?.test(message) === false) continue;
       tally.add('violations');
       const hints = `Replay: ${replay(seed, 1)}\nWith its batch: ${replayBatch}`;
       onViolation(`${heading()} of ${property} in history ${seed}: ${message}\n${hints}\n${details}\n`);

@@ -55,6 +55,7 @@ export interface Finding {
 
 export interface Surroundings {
   readonly telemetry?: boolean;
+  readonly only?: RegExp;
   readonly rounds: number;
   readonly network: Network;
   readonly pods: Pods;
@@ -435,7 +436,7 @@ export class Trial {
   }
 
   #report(property: Property, message: string, probe?: Probe, arrival?: Arrival): void {
-    if (this.findings.has(property)) return;
+    if (this.findings.has(property) || this.around.only?.test(message) === false) return;
     const { timeline } = this.around;
     const short = (value: unknown): string => JSON.stringify(value).replace(/q{100,}/g, (all) => `q×${all.length}`);
     const objectsAt = (step: number): string[] =>
