@@ -236,7 +236,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'not has_any(value, required.values)',
     replace: 'false',
     message: /for another value of a claim/,
-    seed: 42,
+    seed: 48,
   },
   {
     what: 'access: jwt: a prefix may be anywhere in a claim',
@@ -244,7 +244,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: 'sub(text, 1, #prefix) == prefix',
     replace: 'find(text, prefix, 1, true)',
     message: /for another start of a claim/,
-    seed: 48,
+    seed: 62,
   },
   {
     what: "access: jwt: one provider's key verifies the tokens of the next",
@@ -259,7 +259,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: ' { req.fhdr(access-control-request-method) -m found }',
     replace: '',
     message: /JWT authentication, for no token/,
-    seed: 37,
+    seed: 81,
   },
   {
     what: 'access: jwt: namespaces share the keys of Secrets with one name',
@@ -292,6 +292,6 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
     find: ', verifiedHeaders: jwt.headers.map(({ name }) => name)',
     replace: '',
     message: /forged x_(subject|team)/,
-    seed: 17,
+    seed: 31,
   },
 ];
