@@ -79,6 +79,7 @@ export class Reflector {
   /** Of the one attempt that runs. Closing aborts it too. */
   #attempt = new AbortController();
   readonly #backoff: Backoff;
+  #isBackingOff = false;
   readonly #closing = new AbortController();
   #running: Promise<void> | undefined;
   #resolveSynced: () => void = () => undefined;
@@ -147,9 +148,10 @@ export class Reflector {
     this.#attempt.abort();
   }
 
-  /** Like `restart`, but lets a list finish. */
+  /** For when the API server answers again: like `restart`, but it ends the back-off and lets a list finish. */
   reconnect(): void {
-    if (this.#version !== undefined) this.restart();
+    this.#backoff.reset();
+    if (this.#version !== undefined || this.#isBackingOff) this.restart();
   }
 
   async close(): Promise<void> {
@@ -358,15 +360,19 @@ export class Reflector {
   }
 
   async #failed(error: unknown, signal: AbortSignal): Promise<void> {
-    const isGone = hasStatus(error, 410);
-    if (isGone) this.#version = undefined;
+    // A restarted API server answers every old revision with a 410. The outage is over then, and so is its back-off.
+    const isGone = this.#version !== undefined && hasStatus(error, 410);
+    if (isGone) {
+      this.#version = undefined;
+      this.#backoff.reset();
+    }
     this.#failures++;
     this.#problem = messageOf(error);
     this.#error = error;
     const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
     const advice = this.#advice(error);
     this.#fix = advice.fix;
-    const waitMs = isGone && this.#failures === 1 ? 0 : Math.max(this.#backoff.next(), retryAfterMs ?? 0);
+    const waitMs = isGone ? 0 : Math.max(this.#backoff.next(), retryAfterMs ?? 0);
     const fields = {
       resource: this.label,
       problem: this.#problem,
@@ -375,7 +381,9 @@ export class Reflector {
     };
     if (this.#failures < ERROR_AFTER_FAILURES) this.options.log.debug(fields, 'watch interrupted');
     else this.options.log.error(fields, 'cannot watch resource');
+    this.#isBackingOff = true;
     await delay(waitMs, undefined, { signal }).catch(() => undefined);
+    this.#isBackingOff = false;
   }
 
   #advice(error: unknown): { readonly effect: string; readonly fix?: string } {

@@ -235,3 +235,49 @@ describe('a watch', () => {
     expect(wait?.retryMs).toBeGreaterThanOrEqual(2_000);
   });
 });
+
+describe('the back-off of an outage', () => {
+  const waits = () => log.map((line) => JSON.parse(line).retryMs).filter((ms) => ms !== undefined);
+  const relisted = list(20, [object('z', 15)]);
+
+  beforeEach(() => {
+    fake.lists.push(list(5, []));
+  });
+
+  it('ends with the 410 of the restarted server', async () => {
+    fake.watches.push(refusal(500), refusal(410), watch());
+    fake.lists.push(refusal(503), relisted);
+    await follow();
+    await until(() => held.has('z'));
+    const [, afterGone, afterList] = waits();
+    expect(afterGone).toBe(0);
+    expect(afterList).toBeLessThanOrEqual(1_600);
+  });
+
+  it('goes on while the lists themselves get a 410', async () => {
+    fake.watches.push(refusal(410), watch());
+    fake.lists.push(refusal(410), relisted);
+    await follow();
+    await until(() => held.has('z'));
+    expect(waits().map(Math.sign)).toEqual([0, 1]);
+  });
+
+  it('starts anew at a reconnect', async () => {
+    fake.watches.push(refusal(429, { 'retry-after': '600' }), refusal(503), watch());
+    await follow();
+    await until(() => waits().length === 1);
+    cluster.reconnect();
+    await until(() => waits().length === 2);
+    expect(waits()[1]).toBeLessThanOrEqual(1_600);
+  });
+
+  it('ends at a reconnect also before a list', async () => {
+    fake.watches.push(refusal(410), watch());
+    fake.lists.push(refusal(429, { 'retry-after': '600' }), relisted);
+    await follow();
+    await until(() => waits().length === 2);
+    cluster.reconnect();
+    await until(() => held.has('z'));
+    expect(fake.calls.filter((call) => call === 'list')).toHaveLength(3);
+  });
+});
