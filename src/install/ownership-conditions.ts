@@ -35,7 +35,7 @@ export function bypassConditions(names: OwnNames): MatchCondition[] {
         ? `${ownerNameCel(watched)} in ${JSON.stringify(controllers)}`
         : hasOwnerCel(watched, owners, isNotForeign);
     return [
-      { name: `no-foreign-${watched.alias}`, expression: `!${isResource(watched).cel} || ${newOrOld(mayBeServed)}` },
+      { name: `no-foreign-${watched.alias}`, expression: `!${isResource(watched).cel()} || ${newOrOld(mayBeServed)}` },
     ];
   });
 }
@@ -70,11 +70,12 @@ function namesOwnOwner(watched: OwnedResource, names: OwnNames): RequestConditio
     ...(names[alias]?.own ?? []),
   ];
   return {
-    cel: newOrOld(
-      hasOwnerCel(watched, owners, (owner, key) =>
-        isUnlisted(owner) ? 'true' : `(${key} in ${JSON.stringify(ownKeys(owner))})`,
+    cel: () =>
+      newOrOld(
+        hasOwnerCel(watched, owners, (owner, key) =>
+          isUnlisted(owner) ? 'true' : `(${key} in ${JSON.stringify(ownKeys(owner))})`,
+        ),
       ),
-    ),
     test: ({ object, oldObject, namespace }) =>
       [object, oldObject]
         .flatMap((one) => (one === undefined ? [] : ownerReferences(watched, owners, one, namespace)))

@@ -13,35 +13,36 @@ export interface MatchedRequest {
 
 /** A condition on a request in two forms: CEL for the API server, and a function for a replica that cannot judge. */
 export interface RequestCondition {
-  readonly cel: string;
+  /** Built on demand, because every review needs `test`, and the text lists the names of classes and parents. */
+  readonly cel: () => string;
   readonly test: (request: MatchedRequest) => boolean;
 }
 
 export function isResource(type: Pick<WatchedResource, 'apiVersion' | 'resource'>): RequestCondition {
   return {
-    cel: `(request.resource.group == '${groupOf(type)}' && request.resource.resource == '${type.resource}')`,
+    cel: () => `(request.resource.group == '${groupOf(type)}' && request.resource.resource == '${type.resource}')`,
     test: ({ group, resource }) => group === groupOf(type) && resource === type.resource,
   };
 }
 
 export function isOperation(name: string): RequestCondition {
-  return { cel: `request.operation == '${name}'`, test: ({ operation }) => operation === name };
+  return { cel: () => `request.operation == '${name}'`, test: ({ operation }) => operation === name };
 }
 
 export function not({ cel, test }: RequestCondition): RequestCondition {
-  return { cel: `!(${cel})`, test: (request) => !test(request) };
+  return { cel: () => `!(${cel()})`, test: (request) => !test(request) };
 }
 
 export function allOf(...conditions: readonly RequestCondition[]): RequestCondition {
   return {
-    cel: `(${conditions.map(({ cel }) => cel).join(' && ')})`,
+    cel: () => `(${conditions.map(({ cel }) => cel()).join(' && ')})`,
     test: (request) => conditions.every(({ test }) => test(request)),
   };
 }
 
 export function anyOf(...conditions: readonly RequestCondition[]): RequestCondition {
   return {
-    cel: `(${conditions.map(({ cel }) => cel).join(' || ')})`,
+    cel: () => `(${conditions.map(({ cel }) => cel()).join(' || ')})`,
     test: (request) => conditions.some(({ test }) => test(request)),
   };
 }

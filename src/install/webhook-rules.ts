@@ -35,12 +35,13 @@ const UNKNOWN_OWNERS: ClusterOwners = { names: {}, absent: [] };
 
 /** An update of a terminating object that leaves its content alone. A namespace cannot be deleted without these. */
 const IS_FINALIZING = allOf(isOperation('UPDATE'), {
-  cel: [
-    'has(oldObject.metadata.deletionTimestamp)',
-    'size(object) == size(oldObject)',
-    "object.all(key, key == 'metadata' || object[?key] == oldObject[?key])",
-    "['labels', 'annotations'].all(key, object.metadata[?key] == oldObject.metadata[?key])",
-  ].join(' && '),
+  cel: () =>
+    [
+      'has(oldObject.metadata.deletionTimestamp)',
+      'size(object) == size(oldObject)',
+      "object.all(key, key == 'metadata' || object[?key] == oldObject[?key])",
+      "['labels', 'annotations'].all(key, object.metadata[?key] == oldObject.metadata[?key])",
+    ].join(' && '),
   test: ({ object, oldObject }) =>
     valueAt(oldObject, ['metadata', 'deletionTimestamp']) !== undefined &&
     isDeepStrictEqual(contentOf(object), contentOf(oldObject)),
@@ -49,7 +50,7 @@ const IS_FINALIZING = allOf(isOperation('UPDATE'), {
 /** Leader elections must never wait for a review, even if the configuration asks for one. */
 const NO_LEASE: MatchCondition = {
   name: 'no-lease',
-  expression: `!${isResource({ apiVersion: 'coordination.k8s.io/v1', resource: 'leases' }).cel}`,
+  expression: `!${isResource({ apiVersion: 'coordination.k8s.io/v1', resource: 'leases' }).cel()}`,
 };
 
 /**
@@ -74,13 +75,13 @@ export function webhookMatches(
     })),
   });
   const nonBlocking = isNonBlocking(names, reviewed);
-  const blocking = { name: 'not-best-effort', expression: not(nonBlocking).cel };
+  const blocking = { name: 'not-best-effort', expression: not(nonBlocking).cel() };
   // The other webhooks exclude the install's namespace, but applications may share it.
   const bestEffort = {
     name: 'best-effort',
-    expression: `has(request.namespace) && request.namespace == '${namespace}' ? (${isRoutingCel(reviewed)}) : ${nonBlocking.cel}`,
+    expression: `has(request.namespace) && request.namespace == '${namespace}' ? (${isRoutingCel(reviewed)}) : ${nonBlocking.cel()}`,
   };
-  const notFinalizing = { name: 'not-finalizing', expression: not(IS_FINALIZING).cel };
+  const notFinalizing = { name: 'not-finalizing', expression: not(IS_FINALIZING).cel() };
   const bypass = bypassConditions(names);
   const dependencies = reviewed.filter((watched) => isDependency(groupOf(watched), watched.resource));
   const primary = reviewed.filter((watched) => !dependencies.includes(watched));
@@ -125,7 +126,7 @@ function isOtherProjects(watched: WatchedResource): boolean {
 /** Matches Ingresses, the Gateway API, and other kinds with a class or a parent. */
 function isRoutingCel(reviewed: readonly WatchedResource[]): string {
   const others = reviewed.filter((watched) => watched.ownership?.owners.length && groupOf(watched) !== GATEWAY_GROUP);
-  const kinds = [{ apiVersion: NETWORKING, resource: 'ingresses' }, ...others].map((type) => isResource(type).cel);
+  const kinds = [{ apiVersion: NETWORKING, resource: 'ingresses' }, ...others].map((type) => isResource(type).cel());
   return [...new Set(kinds), `request.resource.group == '${GATEWAY_GROUP}'`].join(' || ');
 }
 
