@@ -1,3 +1,5 @@
+import { readdirSync } from 'node:fs';
+import { setPriority } from 'node:os';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { REVIEW_WEBHOOKS } from '../../src/cluster/webhook/webhook-configuration.js';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
@@ -16,6 +18,11 @@ import { ServiceNetwork } from './setup/service-network.js';
 const NAMESPACE = 'rendergate';
 const REPLICAS = 3;
 const PER_SECOND = 50;
+/**
+ * In a cluster, a Pod's start takes no CPU from the other replicas and the API server. Here they share a machine, so the new Pod
+ * yields to them until it is ready. Only root can undo that.
+ */
+const STARTING_NICE = process.platform === 'linux' && process.getuid?.() === 0 ? 10 : undefined;
 
 describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
   const scratch = makeScratch('rg-rolling-');
@@ -36,7 +43,7 @@ describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
     network = await ServiceNetwork.start(client, NAMESPACE, (host) => host.replace('127.0.0.', '198.51.100.'));
     [port = 0] = await freePorts(1);
     plane.mustKubectl(['apply', '--server-side', '-f', '-'], JSON.stringify(registration(network.port)));
-    pods.push(...(await Promise.all(Array.from({ length: REPLICAS }, start))));
+    pods.push(...(await Promise.all(Array.from({ length: REPLICAS }, () => start()))));
     await until(() => network.ready.length === REPLICAS);
     // In force: the API server has the CA and the rules.
     await until(async () => {
@@ -59,12 +66,13 @@ describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
   afterEach(() => load.stop());
 
   /** A new Pod: with another name and another address. */
-  async function start(): Promise<ServeProcess> {
+  async function start(nice?: number): Promise<ServeProcess> {
     const name = `pod-${++started}`;
     const host = `127.0.0.${10 + started}`;
     const pod = await startServe({
       config: SHIPPED_CONFIG,
       output: scratch.folder(name),
+      nice,
       env: { POD_IP: host, POD_NAME: name },
       args: [
         ...[
@@ -94,9 +102,10 @@ describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
       expect(await pod.stop('SIGTERM')).toBe(0);
       network.remove(pod);
       ended.push(pod);
-      const next = await start();
+      const next = await start(STARTING_NICE);
       pods.push(next);
       await until(() => network.ready.includes(next) && network.ready.length === REPLICAS);
+      if (STARTING_NICE !== undefined) resetPriority(next);
     }
     const hasReviewed = ({ log }: ServeProcess): boolean => log.lines.some(({ msg }) => msg === 'review');
     await load.stop();
@@ -135,6 +144,17 @@ describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
     expect(await pods.find(leads)?.published()).toMatchObject({ executed: 0, cold: false });
   });
 });
+
+/** Linux keeps a priority for each thread. */
+function resetPriority({ pid }: ServeProcess): void {
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      setPriority(Number(thread), 0);
+    } catch {
+      // The thread has ended.
+    }
+  }
+}
 
 /** As it is printed, but by URL: this API server is in no cluster's network. The leader adds CA and rules. */
 function registration(port: number): object {

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
+import { setPriority } from 'node:os';
 import { PassThrough } from 'node:stream';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
@@ -25,6 +26,8 @@ export interface ServeOptions {
   /** Default: one pair for all servers of this test process, since making one takes a while. */
   readonly certs?: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** Its scheduling priority. Default: that of the test. */
+  readonly nice?: number | undefined;
   /** Arguments of Node itself. */
   readonly nodeArgs?: readonly string[];
   /** Further arguments of `serve`. */
@@ -74,6 +77,7 @@ export async function startServe(options: ServeOptions): Promise<ServeProcess> {
       ...options.user,
     },
   );
+  if (options.nice !== undefined && child.pid !== undefined) setPriority(child.pid, options.nice);
   const log = collectLog(child);
   try {
     const line = await log.wait((entry) => entry['msg'] === 'listening' && typeof entry['port'] === 'number');
