@@ -3,6 +3,9 @@ import { eventually, type Installation, OWN, type Scenario } from './installatio
 import { addressesOf, metricOf, namesOf } from './pods.js';
 
 const STREAM_PORT = 8444;
+const STATUS_PORT = 8404;
+/** The requests that a proxy has decided alone, because the counter's owner did not answer in time. */
+const FALLBACKS = String.raw`haproxy_backend_sessions_total\{proxy="limit-fallbacks"\}`;
 
 /** The remote addresses of the established connections to a port, in the text of /proc/net/tcp. */
 function peersIn(table: string, port: number): string[] {
@@ -124,9 +127,11 @@ const sharedLimit: Scenario = async (install) => {
     await install.untilHealthy();
     passed.push(await burst(String(replicas)));
   }
+  let fallbacks = 0;
+  for (const pod of await install.pods('haproxy')) fallbacks += await metricOf(install, pod, FALLBACKS, STATUS_PORT);
   await install.kubectl('scale', 'deployment/rendergate-haproxy', ...OWN, '--replicas=2');
   await install.kubectl('delete', 'ingress', 'limited', '-n', 't1');
-  const result = `of 400 requests with a limit of 100, two proxies pass ${passed[0]} and four pass ${passed[1]}`;
+  const result = `of 400 requests with a limit of 100, two proxies pass ${passed[0]} and four pass ${passed[1]}, with ${fallbacks} fallbacks`;
   assert.ok(
     passed.every((count) => Math.abs(count - 100) <= 2),
     result,

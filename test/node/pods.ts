@@ -13,7 +13,7 @@ export const containerOf = ({ status }, name: string) =>
 export const idOf = (container): string => container.containerID.replace('containerd://', '');
 
 /** NaN if the Pod has no such metric. */
-export async function metricOf(install: Installation, { status }, name: string): Promise<number> {
-  const metrics = await install.shell(`curl -sSf -m 5 http://${status.podIP}:8081/metrics`);
+export async function metricOf(install: Installation, { status }, name: string, port = 8081): Promise<number> {
+  const metrics = await install.shell(`curl -sSf -m 5 http://${status.podIP}:${port}/metrics`);
   return Number(new RegExp(`^${name} (.*)`, 'm').exec(metrics)?.[1]);
 }
