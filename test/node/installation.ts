@@ -38,6 +38,15 @@ export async function eventually(assertion: () => unknown, limitMs: number = WAI
 /** Leaves the installation as it found it, and returns what it measured. */
 export type Scenario = (install: Installation) => Promise<string>;
 
+/**
+ * A program that answers with the value of `name`, or with 421 if the request has passed no proxy. After a power cut, kube-proxy can
+ * send requests to the former address of a proxy, which an application may have by then.
+ */
+export function application(name: string): string {
+  return `http.createServer((q, r) => r.writeHead(q.headers['x-forwarded-for'] ? 200 : 421).end('from ' + ${name})).listen(8080);
+    process.on('SIGTERM', () => process.exit())`;
+}
+
 /** The chart on a machine, with one application in each of several namespaces. */
 export class Installation {
   /** The cluster IP of the proxies. */
@@ -66,7 +75,7 @@ export class Installation {
   /** Each application answers with its namespace, whatever the host is. */
   async addTenants(): Promise<void> {
     for (const tenant of TENANTS) {
-      const program = `http.createServer((_, r) => r.end('from ${tenant}')).listen(8080); process.on('SIGTERM', process.exit)`;
+      const program = application(`'${tenant}'`);
       const kubectl = (...args: string[]) => this.kubectl('-n', tenant, ...args);
       await kubectl('create', 'namespace', tenant);
       await kubectl('create', 'deployment', 'web', `--image=${IMAGE}:test`, '--', 'node', '-e', program);

@@ -1,11 +1,7 @@
-import { IMAGE } from './installation.js';
+import { application, IMAGE } from './installation.js';
 
 export const SHOP = 'shop';
 export const COMPONENT = 'app.kubernetes.io/component';
-
-const PROGRAM = `
-  http.createServer((_, response) => response.end('from ' + os.hostname())).listen(8080);
-  process.on('SIGTERM', () => process.exit());`;
 
 /** Answers with the name of its Pod. Like any application that updates without loss, it outlasts its endpoint. */
 function deployment(name: string, replicas: number = 1): object {
@@ -13,7 +9,7 @@ function deployment(name: string, replicas: number = 1): object {
   const container = {
     name: 'web',
     image: `${IMAGE}:test`,
-    command: ['node', '-e', PROGRAM],
+    command: ['node', '-e', application('os.hostname()')],
     // Without a request, it gets almost no CPU while other Pods start.
     resources: { requests: { cpu: '40m' } },
     startupProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1, failureThreshold: 120 },
