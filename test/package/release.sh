@@ -38,6 +38,8 @@ push_bases() {
   foreign=$(buildah from scratch)
   echo 'node for arm64' >"$work/arm64-node"
   buildah copy --quiet "$foreign" "$work/arm64-node" /usr/local/bin/node
+  echo 'libatomic for arm64' >"$work/arm64-libatomic"
+  buildah copy --quiet "$foreign" "$work/arm64-libatomic" /usr/lib/aarch64-linux-gnu/libatomic.so.1
   buildah config --arch arm64 "$foreign"
   buildah commit --quiet --tls-verify=false "$foreign" "docker://$registry/base:arm64"
   for name in node haproxy; do
@@ -79,6 +81,7 @@ check_image() {
   mkdir "$work/arm64"
   crane export --platform linux/arm64 "$image" - | tar -x -C "$work/arm64"
   cmp "$work/arm64/usr/local/bin/node" "$work/arm64-node"
+  cmp "$work/arm64/usr/lib/libatomic.so.1" "$work/arm64-libatomic"
   [ ! -e "$work/arm64/usr/bin" ] || fail 'the image for arm64 has the programs of amd64'
   same 'the version in the image for arm64' "$(node "$work/arm64/app/dist/bin/rendergate.js" --version)" "$version"
 
