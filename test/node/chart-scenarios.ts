@@ -120,23 +120,31 @@ const sharedLimit: Scenario = async (install) => {
     assert.deepEqual([...new Set(statuses)].sort(), ['200', '429']);
     return statuses.filter((status) => status === '200').length;
   };
-  const passed: number[] = [];
-  for (const replicas of [2, 4]) {
-    await install.kubectl('scale', 'deployment/rendergate-haproxy', ...OWN, `--replicas=${replicas}`);
-    await assertNodeCount(install, 2, `with ${replicas} proxies`);
-    await install.untilHealthy();
-    passed.push(await burst(String(replicas)));
+  const fallbacks = async (): Promise<number> => {
+    const pods = await install.pods('haproxy');
+    const counts = await Promise.all(pods.map((pod) => metricOf(install, pod, FALLBACKS, STATUS_PORT)));
+    return counts.reduce((sum, count) => sum + count);
+  };
+  const results: string[] = [];
+  try {
+    for (const replicas of [2, 4]) {
+      await install.kubectl('scale', 'deployment/rendergate-haproxy', ...OWN, `--replicas=${replicas}`);
+      await assertNodeCount(install, 2, `with ${replicas} proxies`);
+      await install.untilHealthy();
+      const before = await fallbacks();
+      // The first burst opens the TLS connections between the proxies, which all share the CPUs of this machine.
+      const first = await burst(`first-${replicas}`);
+      const alone = (await fallbacks()) - before;
+      const second = await burst(`second-${replicas}`);
+      const result = `${replicas} proxies pass ${first} with ${alone} fallbacks, and then ${second}`;
+      assert.ok(first >= 98 && first <= 102 + alone && Math.abs(second - 100) <= 2, result);
+      results.push(result);
+    }
+  } finally {
+    await install.kubectl('scale', 'deployment/rendergate-haproxy', ...OWN, '--replicas=2');
+    await install.kubectl('delete', 'ingress', 'limited', '-n', 't1');
   }
-  let fallbacks = 0;
-  for (const pod of await install.pods('haproxy')) fallbacks += await metricOf(install, pod, FALLBACKS, STATUS_PORT);
-  await install.kubectl('scale', 'deployment/rendergate-haproxy', ...OWN, '--replicas=2');
-  await install.kubectl('delete', 'ingress', 'limited', '-n', 't1');
-  const result = `of 400 requests with a limit of 100, two proxies pass ${passed[0]} and four pass ${passed[1]}, with ${fallbacks} fallbacks`;
-  assert.ok(
-    passed.every((count) => Math.abs(count - 100) <= 2),
-    result,
-  );
-  return result;
+  return `of 400 requests with a limit of 100, ${results.join('; ')}`;
 };
 
 const reinstall: Scenario = async (install) => {
