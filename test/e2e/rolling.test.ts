@@ -1,10 +1,11 @@
-import { readdirSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { REVIEW_WEBHOOKS } from '../../src/cluster/webhook/webhook-configuration.js';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
+import { withDescendants } from '../support/proxy-container.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { until } from '../support/until.js';
@@ -145,13 +146,15 @@ describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
   });
 });
 
-/** Linux keeps a priority for each thread. */
+/** Linux keeps a priority for each thread. The children count too, because a check inherits their priority. */
 function resetPriority({ pid }: ServeProcess): void {
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    try {
-      setPriority(Number(thread), 0);
-    } catch {
-      // The thread has ended.
+  for (const member of withDescendants(pid)) {
+    for (const thread of globSync('*', { cwd: `/proc/${member}/task` })) {
+      try {
+        setPriority(Number(thread), 0);
+      } catch {
+        // The thread has ended.
+      }
     }
   }
 }

@@ -50,7 +50,7 @@ function cgroupBytes(cgroup: string): number {
   return numberIn('usage_in_bytes') + numberIn('kmem.tcp.usage_in_bytes') - numberIn('stat', 'cache');
 }
 
-function withDescendants(pid: number): number[] {
+export function withDescendants(pid: number): number[] {
   const children = read(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? [];
   return [pid, ...children.map(Number).flatMap(withDescendants)];
 }
