@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
+import { HAPROXY_PORTS, STREAM_PORT } from '../../src/install/ports.js';
 import { eventually, type Installation, OWN, type Scenario } from './installation.js';
 import { addressesOf, metricOf, namesOf } from './pods.js';
 
-const STREAM_PORT = 8444;
-const STATUS_PORT = 8404;
 /** The requests that a proxy has decided alone, because the counter's owner did not answer in time. */
 const FALLBACKS = String.raw`haproxy_backend_sessions_total\{proxy="limit-fallbacks"\}`;
 
@@ -122,7 +121,7 @@ const sharedLimit: Scenario = async (install) => {
   };
   const fallbacks = async (): Promise<number> => {
     const pods = await install.pods('haproxy');
-    const counts = await Promise.all(pods.map((pod) => metricOf(install, pod, FALLBACKS, STATUS_PORT)));
+    const counts = await Promise.all(pods.map((pod) => metricOf(install, pod, FALLBACKS, HAPROXY_PORTS.status)));
     return counts.reduce((sum, count) => sum + count);
   };
   const results: string[] = [];
@@ -137,7 +136,8 @@ const sharedLimit: Scenario = async (install) => {
       const alone = (await fallbacks()) - before;
       const second = await burst(`second-${replicas}`);
       const result = `${replicas} proxies pass ${first} with ${alone} fallbacks, and then ${second}`;
-      assert.ok(first >= 98 && first <= 102 + alone && Math.abs(second - 100) <= 2, result);
+      // The manual allows 20% while a proxy joins.
+      assert.ok(first >= 98 && first <= Math.min(102 + alone, 120) && Math.abs(second - 100) <= 2, result);
       results.push(result);
     }
   } finally {
