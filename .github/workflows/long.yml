@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        name: [tests, package, traffic-2.6, random-order, versions, soak, mutants, campaigns, outage, clients, conformance, image, release, site, bench, bench-long]
+        name: [tests, package, traffic-2.6, random-order, versions, soak, mutants, campaigns, access, outage, clients, conformance, image, release, site, bench, bench-long]
     runs-on: ubuntu-24.04
     container:
       image: node:26-bookworm
