@@ -4,7 +4,7 @@ import type { Annotations } from '../objects.js';
 import type { Client, Peer } from './rules.js';
 import { has, hasSnippetRule, hostOf, isIngress, isStream, LISTENERS, namespaceOf, needsJwt } from './state.js';
 import { other, OUTSIDER, type ParentRules, type Route, type State, type TenantIndex, USERS } from './state.js';
-import { signerOfTenant } from './tokens.js';
+import { CLAIM_FAULTS, signerOfTenant } from './tokens.js';
 
 export const PARENT_RULES = ['allow-source-range', 'deny-source-range', 'auth-secret', 'auth-url', 'jwt-secret'];
 export const NO_RULES: ParentRules = { features: [], address: 0 };
@@ -80,7 +80,7 @@ export function parentExclusion(state: State, route: Route, client: Client, host
 
 /** A parent requires no scope and no claim. */
 function isValidWithoutOptions({ jwt }: Client): boolean {
-  return jwt?.fault === undefined || /scope|claim$/.test(jwt.fault);
+  return jwt?.fault === undefined || jwt.fault === 'a missing scope' || CLAIM_FAULTS.includes(jwt.fault);
 }
 
 /** A client of the route that also has what its parents need, as far as the route's own rules leave room for that. */
