@@ -2,6 +2,9 @@ import { Agent, request } from 'node:https';
 import type { ClientRequest, IncomingHttpHeaders } from 'node:http';
 import { performance } from 'node:perf_hooks';
 
+/** Like the API server, the client gives up an idle connection before the server closes it. */
+const IDLE_MS = 90_000;
+
 export interface HttpCall {
   /** Default `/validate`. */
   readonly path?: string;
@@ -32,7 +35,7 @@ export class HttpsClient {
     ca: string | Buffer,
     private readonly host = '127.0.0.1',
   ) {
-    this.agent = new Agent({ ca, keepAlive: true, maxSockets: 256 });
+    this.agent = new Agent({ ca, keepAlive: true, maxSockets: 256, timeout: IDLE_MS });
   }
 
   /** Rejects when the connection fails before an answer; a reset after the answer (as with 413) is none. */
