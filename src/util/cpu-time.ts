@@ -20,17 +20,20 @@ export function wallTimeFor(limitMs: number, cpuMs: number, wallMs: number): num
 }
 
 /**
- * Limits one kind of work to bursts of `burstMs`, and to `share` of the main thread over time. Work beyond that is refused,
- * so that one sender cannot delay the others.
+ * Limits one kind of work to bursts of `burstMs` of CPU time, and to `share` of the main thread over time. Work beyond that is
+ * refused, so that one sender cannot delay the others.
  */
 export class CpuShare {
   #debtMs = 0;
+  /** CPU time per wall time in the last work. A starved thread repays more slowly, so that the others keep their share. */
+  #speed = 1;
   #at: number;
 
   constructor(
     private readonly burstMs: number,
     private readonly share: number,
     private readonly now: () => number = () => performance.now(),
+    private readonly cpuNow: () => number = cpuTimeMs,
   ) {
     this.#at = now();
   }
@@ -38,13 +41,16 @@ export class CpuShare {
   /** Returns undefined, without running the work, if the limit is reached. */
   spend<T>(work: () => T): T | undefined {
     const began = this.now();
-    this.#debtMs = Math.max(0, this.#debtMs - (began - this.#at) * this.share);
+    this.#debtMs = Math.max(0, this.#debtMs - (began - this.#at) * this.#speed * this.share);
     this.#at = began;
     if (this.#debtMs > this.burstMs) return undefined;
+    const cpuBefore = this.cpuNow();
     try {
       return work();
     } finally {
-      this.#debtMs += this.now() - began;
+      const cpuMs = this.cpuNow() - cpuBefore;
+      this.#debtMs += cpuMs;
+      if (cpuMs > 0) this.#speed = Math.min(1, cpuMs / (this.now() - began));
     }
   }
 }

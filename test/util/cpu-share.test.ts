@@ -1,31 +1,50 @@
 import { describe, expect, it } from '@jest/globals';
 import { CpuShare } from '../../src/util/cpu-time.js';
 
+function thread() {
+  const time = { wall: 0, cpu: 0 };
+  const share = new CpuShare(
+    1_000,
+    0.25,
+    () => time.wall,
+    () => time.cpu,
+  );
+  const work = (cpuMs, wallMs = cpuMs) => {
+    time.cpu += cpuMs;
+    time.wall += wallMs;
+    return true;
+  };
+  return { time, share, work, spend: (cpuMs, wallMs) => share.spend(() => work(cpuMs, wallMs)) ?? false };
+}
+
 describe('a share of the main thread', () => {
-  it('lets bursts through, then so much of the time as it is', () => {
-    let now = 0;
-    const share = new CpuShare(1_000, 0.25, () => now);
-    const spend = (ms: number): boolean => share.spend(() => (now += ms)) !== undefined;
+  it('lets a burst through, and more work after a rest', () => {
+    const { time, spend } = thread();
     expect([spend(600), spend(600), spend(600), spend(600)]).toEqual([true, true, true, false]);
-    now += 400;
+    time.wall += 400;
     expect(spend(10)).toBe(false);
-    now += 1_200;
+    time.wall += 1_200;
     expect(spend(10)).toBe(true);
-    let spent = 0;
-    for (const end = now + 100_000; now < end;)
-      if (spend(100)) spent += 100;
-      else now += 10;
-    expect(spent / 100_000).toBeCloseTo(0.25, 1);
+  });
+
+  it.each([1, 3, 10])('leaves the rest to others if work takes %i times its CPU time', (stretch) => {
+    const { time, spend } = thread();
+    while (time.wall < 1_000_000) if (!spend(100, 100 * stretch)) time.wall += 10;
+    expect((time.cpu * stretch) / time.wall).toBeCloseTo(0.25, 1);
+  });
+
+  it('does not charge the work for a busy machine or a paused process', () => {
+    const { spend } = thread();
+    expect([spend(300, 1_500), spend(100, 60_000), spend(100, 500), spend(100, 500)]).toEqual([true, true, true, true]);
   });
 
   it('counts work that throws', () => {
-    let now = 0;
-    const share = new CpuShare(100, 0.1, () => now);
-    const fail = (): void => {
-      now += 500;
+    const { share, work, spend } = thread();
+    const fail = () => {
+      work(2_000);
       throw new Error('no good');
     };
     expect(() => share.spend(fail)).toThrow('no good');
-    expect(share.spend(() => 1)).toBeUndefined();
+    expect(spend(1)).toBe(false);
   });
 });
