@@ -95,7 +95,7 @@ export interface Site {
   readonly pods: readonly Pod[];
   /** Only the allowed client may get an answer. It has an allowed address, a password and a certificate. */
   readonly isRestricted?: boolean;
-  /** It gets an access rule while all its Pods stop serving, so it may answer 503 until the reload. */
+  /** All its Pods stop serving while a site of these Pods gets an access rule, so it may answer 503 until the reload. */
   readonly mayBeHeld?: boolean;
 }
 
@@ -135,15 +135,21 @@ export function sitesOf(state: State, fixtures: Fixtures): Site[] {
 /** What holds while one state replaces another: either may answer. A site that only one of them has is left out. */
 export function sitesBetween(before: readonly Site[], after: readonly Site[], { terminating }: State): Site[] {
   const serving = Object.values(terminating).flat();
+  const formerly = (site: Site): Site | undefined => before.find((one) => urlOf(one) === urlOf(site));
+  // Sites of the same Pods can share a backend, which is held for all of them.
+  const heldPods = after.flatMap((next) => {
+    const old = formerly(next);
+    return old !== undefined && old.isRestricted !== true && next.isRestricted === true ? next.pods : [];
+  });
   return after.flatMap((next) => {
-    const old = before.find((one) => urlOf(one) === urlOf(next));
+    const old = formerly(next);
     if (old === undefined) return [];
     const hasOldPod = old.pods.some((pod) => next.pods.includes(pod) || serving.includes(pod));
     return {
       ...next,
       pods: [...new Set([...old.pods, ...next.pods])],
       isRestricted: old.isRestricted === true && next.isRestricted === true,
-      mayBeHeld: old.isRestricted !== true && next.isRestricted === true && !hasOldPod,
+      mayBeHeld: !hasOldPod && next.pods.some((pod) => heldPods.includes(pod)),
       ...(next.certificates && { certificates: [...(old.certificates ?? []), ...next.certificates] }),
     };
   });
