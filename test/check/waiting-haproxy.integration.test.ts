@@ -58,7 +58,8 @@ whereSupported('an HAProxy that is started ahead', () => {
 
   /** Resolves when one HAProxy waits in an empty directory, and nothing else is left. */
   async function waitingPid(): Promise<string> {
-    const find = () => processes().find((pid) => proc(pid, 'cmdline').includes('\0start.pipe\0'));
+    // A child of the shell can turn into `mkfifo start.pipe` between two reads of its command line.
+    const find = () => processes().find((pid) => proc(pid, 'cmdline').includes('\0-f\0start.pipe\0'));
     await until(() => find() !== undefined && shop.leftOver().length === 1);
     await until(() => readdirSync(join(shop.folder, shop.leftOver()[0])).length === 0);
     return find();
