@@ -14,6 +14,9 @@ export const MOVED_HOST = 'moved.shop.test';
 const INGRESS_HOST = 'www.shop.test';
 const CHALLENGE = '/.well-known/acme-challenge/innocent';
 
+/** The host's objects come and go. Without a grant, a hostile claim that was stored unreviewed can become the oldest. */
+export const MOVED_HOST_GRANT = { hostOwnership: { grants: { [MOVED_HOST]: ['shop'] } } };
+
 export function sharedSitesOf(state: State): Site[] {
   const ofIngress = { pods: state.pods['shop/web'], certificates: [state.certificate] };
   const ofRoute = { pods: state.pods['shop/next'], certificates: [gatewayCertificateOf(state)] };

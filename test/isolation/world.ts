@@ -10,6 +10,7 @@ import * as model from './model.js';
 import type { Choices, Fixtures, ServiceName, Site, State } from './model.js';
 import { INTERNAL_PORTS, Network, type Pod } from './network.js';
 import { endpointSlice, HOSTILE, keyOf, type Manifest, service, SHARED_GATEWAY_SETTING } from './objects.js';
+import { MOVED_HOST_GRANT } from './shared-sites.js';
 import type { Tally } from './tally.js';
 import { Traffic } from './traffic.js';
 import { Violation } from './violation.js';
@@ -89,7 +90,8 @@ export class World {
     this.keys = options.keys;
     this.hasSharedGateway = options.hasSharedGateway;
     const classes = internalAt(INTERNAL_PORTS.http, INTERNAL_PORTS.https, {}, network.proxy);
-    this.#settings = { ...SETTINGS, ...classes, ...(options.hasSharedGateway && SHARED_GATEWAY_SETTING) };
+    const shared = options.hasSharedGateway && { ...SHARED_GATEWAY_SETTING, ...MOVED_HOST_GRANT };
+    this.#settings = { ...SETTINGS, ...classes, ...shared };
     this.installation = new Installation(options, network, RELOAD_INTERVAL_SECONDS);
     this.installation.configure(this.#settings);
     this.traffic = new Traffic(network, options.keys);
