@@ -16,6 +16,11 @@ const EXIT_MS = 2000;
 const FIRST_SECTION = 'global\n  nbthread 1\n';
 /** Each server gets its one probe at the start, instead of during the count. */
 const LAST_SECTION = 'global\n  max-spread-checks 1ms\n';
+/**
+ * Callgrind aborts if its instrumentation starts inside a signal handler, such as that of HAProxy's watchdog.
+ * A process that may queue no signal gets no timer, and HAProxy then runs without the watchdog.
+ */
+const NO_WATCHDOG = '--sigpending=0';
 
 export interface Requests {
   /** The directory with haproxy.cfg. */
@@ -34,7 +39,7 @@ export async function instructionsPerRequest(requests: Requests): Promise<number
   const pipes = `--vgdb-prefix=${join(directory, 'vgdb')}`;
   const callgrind = ['--quiet', '--tool=callgrind', '--instr-atstart=no', `--callgrind-out-file=${profile}`, pipes];
   const haproxy = ['haproxy', '-db', '-f', join(directory, 'haproxy.cfg')];
-  const proxy = spawn('valgrind', [...callgrind, ...haproxy], {
+  const proxy = spawn('prlimit', [NO_WATCHDOG, 'valgrind', ...callgrind, ...haproxy], {
     cwd: requests.output,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
