@@ -1,14 +1,22 @@
-import { httpRoute, routeApplication, routeCluster, type RouteOptions } from '../../src/tools/bench/generate/routes.js';
+import {
+  httpRoute,
+  routeApplication,
+  routeCluster,
+  type RouteOptions,
+  SHARED_HOSTNAME,
+} from '../../src/tools/bench/generate/routes.js';
 import type { LogLine } from '../../test/support/log-lines.js';
 import { cluster, ingress, type Manifest, placeOf } from '../data.js';
 import { reviewOf } from '../review-request.js';
 import { median, medianRatio } from '../statistics.js';
 import { allEqual, atMost, reported, type Row } from '../table.js';
 import { interleaved, SPARE, timeReview } from '../tls/review-rows.js';
-import { manifestDirectory, serve, type Server } from '../tls/server.js';
+import { configWith, manifestDirectory, serve, type Server } from '../tls/server.js';
 
 /** Ten consecutive routes have every shape that the generator makes. */
 const SHAPES = 10;
+/** Without the grant, a route of a new namespace would be denied the shared hostname. */
+const OPEN_HOSTNAME = { extraContext: { hostOwnership: { grants: { [SHARED_HOSTNAME]: ['*'] } } } };
 
 /** The server's log records for the reviews of each shape. */
 type Reviews = Record<'changed' | 'added', LogLine[]>;
@@ -34,7 +42,8 @@ async function workRows(suffix: string, sizes: readonly number[], options: Route
 }
 
 async function reviewShapes(size: number, options: RouteOptions): Promise<Reviews> {
-  const server = await serveWithSpares(routeCluster(size, options), size);
+  const settings = options.sharedHostname === true ? OPEN_HOSTNAME : {};
+  const server = await serveWithSpares(routeCluster(size, options), size, settings);
   const reviews: Reviews = { changed: [], added: [] };
   for (let shape = 0; shape < SHAPES; shape++) {
     reviews.changed.push(await loggedReview(server, httpRoute(shape, 1, options), httpRoute(shape, 0, options)));
@@ -68,7 +77,7 @@ export async function routeReviewTimeRow(size = 3_000): Promise<Row> {
 }
 
 /** Adds the Services and endpoints of the applications that the reviews create. */
-function serveWithSpares(objects: readonly Manifest[], size: number): Promise<Server> {
+function serveWithSpares(objects: readonly Manifest[], size: number, settings = {}): Promise<Server> {
   const spares = Array.from({ length: SPARE }, (_, at) => routeApplication(size + at).slice(1));
-  return serve({ resources: manifestDirectory([...objects, ...spares.flat()]) });
+  return serve({ config: configWith(settings), resources: manifestDirectory([...objects, ...spares.flat()]) });
 }

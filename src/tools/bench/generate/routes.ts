@@ -2,7 +2,7 @@ import { application, type Manifest, metadata, type Place, placeOf } from './obj
 
 const API_VERSION = 'gateway.networking.k8s.io/v1';
 export const GATEWAY = { namespace: 'gateways', name: 'public' };
-const SHARED_HOSTNAME = 'apps.example.com';
+export const SHARED_HOSTNAME = 'apps.example.com';
 
 export interface RouteOptions {
   /** All routes use SHARED_HOSTNAME and differ by path. By default, each has its own hostname. */
