@@ -87,7 +87,7 @@ export class Admission {
       forget: (body) => host.tell('forget', body),
     });
     this.backlog = new Backlog(host);
-    this.renders = new RenderQueue(host, this.ledger, config.admission);
+    this.renders = new RenderQueue(host, this.ledger, this.concurrent, config.admission);
     const slowLimits = () => ({ isSlow: true, timeoutMs: options.fullCheckTimeoutMs?.() ?? config.check.timeoutMs });
     this.batchers = {
       regular: new CheckBatcher(host, checker, verdicts, policy, slotsPerLane(config.check.concurrency)),

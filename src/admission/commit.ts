@@ -1,19 +1,12 @@
-// Adds an admitted change to the ledger, unless changes that were admitted during its review make its render stale.
-import type { ReviewRender } from '../render/protocol/messages.js';
+// Adds an admitted change to the ledger, unless changes that were admitted meanwhile make its render stale.
 import { unlessAborted } from '../util/limited-signal.js';
 import type { Admission } from './admission.js';
 import { onLedger, TOO_LATE } from './fault-verdicts.js';
 import { quarantineWarning, warningLines } from './messages.js';
+import type { VersionedReply } from './render-queue.js';
 import type { Rendered } from './review-checks.js';
 import type { QueuedReview } from './review-queue.js';
 import { ALLOWED_FAULTY, type ReviewResult } from './verdict.js';
-
-interface Checked {
-  readonly render: ReviewRender;
-  readonly result: ReviewResult;
-  /** The number of admitted changes when the review started. */
-  readonly since: number;
-}
 
 /** Keeps a steady stream of related changes from starving a review. */
 const MAX_RERENDERS = 3;
@@ -22,7 +15,8 @@ const MAX_RERENDERS = 3;
 export async function commit(
   admission: Admission,
   call: QueuedReview,
-  { render, result, since }: Checked,
+  { render, since }: VersionedReply,
+  result: ReviewResult,
 ): Promise<ReviewResult> {
   const { verdict } = result;
   if (render.kind !== 'rendered' || verdict.kind !== 'allowed' || ALLOWED_FAULTY.has(verdict.reason)) return result;
@@ -44,11 +38,9 @@ async function rerender(
   attempt = 1,
 ): Promise<ReviewResult> {
   const { reviewed } = call;
-  const { version } = admission.concurrent;
   // The warnings of such a review take so long that more changes would arrive meanwhile, and it would miss each deadline.
   const outcomeOnly = call.entry.progress.hasMissedDeadline && call.entry.progress.isLong;
-  const reply = await admission.renders.render({ ...call, outcomeOnly });
-  const { render, related } = reply;
+  const { render, related, since } = await admission.renders.render({ ...call, outcomeOnly });
   if (render.kind === 'late') return { ...result, verdict: TOO_LATE };
   if (render.kind !== 'rendered')
     return { ...result, verdict: onLedger(reviewed, render.kind === 'fault' ? 'clashes with' : 'may depend on') };
@@ -60,7 +52,7 @@ async function rerender(
     executed: result.executed + render.executed,
     phasesMs: { ...result.phasesMs, render: result.phasesMs.render + render.renderMs },
   };
-  const isFinal = attempt === MAX_RERENDERS || !admission.concurrent.isStale(render.access, version);
+  const isFinal = attempt === MAX_RERENDERS || !admission.concurrent.isStale(render.access, since);
   if (isFinal) admit(admission, call, render, result);
   return isFinal ? revised : rerender(admission, call, revised, attempt + 1);
 }

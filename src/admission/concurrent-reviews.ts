@@ -59,7 +59,7 @@ export class ConcurrentReviews {
     }
   }
 
-  /** `since` is the version at which an open review requested the render. */
+  /** `since` is the version that the render of an open review has seen. */
   isStale(access: InputAccess | undefined, since: number): boolean {
     if (since === this.#version) return false;
     if (access === undefined || this.#unlistedAt > since) return true;

@@ -3,6 +3,7 @@ import type { RenderHost } from '../render/host/render-host.js';
 import type { ReviewReply } from '../render/protocol/messages.js';
 import { hasUsedLimit, wallTimeFor } from '../util/cpu-time.js';
 import { unlessAborted } from '../util/limited-signal.js';
+import type { ConcurrentReviews } from './concurrent-reviews.js';
 import { KEPT_MS } from './continued-reviews.js';
 import type { QueuedReview } from './review-queue.js';
 import type { Ledger } from './ledger.js';
@@ -20,7 +21,12 @@ interface Render {
   readonly continues?: boolean;
 }
 
-const LATE: ReviewReply = { render: { kind: 'late' }, related: [], own: undefined };
+export interface VersionedReply extends ReviewReply {
+  /** The number of admitted changes when the render left the queue. It has seen those. */
+  readonly since: number;
+}
+
+const LATE: VersionedReply = { render: { kind: 'late' }, related: [], own: undefined, since: 0 };
 
 /** Ordinary reviews end in their first slice. The later ones are short, because each request of other work waits for one. */
 const SLICE_MS = { first: 200, later: 20 };
@@ -40,6 +46,7 @@ export class RenderQueue {
   constructor(
     private readonly host: Pick<RenderHost, 'review' | 'checksPrepared' | 'tell'>,
     private readonly ledger: Ledger,
+    private readonly concurrent: Pick<ConcurrentReviews, 'version'>,
     private readonly settings: Pick<AdmissionSettings, 'renderTimeoutMs'>,
   ) {}
 
@@ -47,7 +54,7 @@ export class RenderQueue {
    * The timeout counts CPU time, but V8 can stop a render only by the wall clock. So a render that was stopped on a slow machine
    * is repeated with more time. It gets at most half of what is left, because other reviews wait meanwhile.
    */
-  async render(call: QueuedReview, without?: 'all'): Promise<ReviewReply> {
+  async render(call: QueuedReview, without?: 'all'): Promise<VersionedReply> {
     const limitMs = this.settings.renderTimeoutMs;
     for (let wallMs = limitMs; ;) {
       const [reply = LATE] = await this.#inSlices({ call, without, timeoutMs: wallMs });
@@ -60,7 +67,7 @@ export class RenderQueue {
   }
 
   /** Renders the backlog with the change, and without it and the ledger. Both have the same backlog. */
-  async renderOnBacklog(call: QueuedReview): Promise<{ included: ReviewReply; alone: ReviewReply }> {
+  async renderOnBacklog(call: QueuedReview): Promise<{ included: VersionedReply; alone: VersionedReply }> {
     const timeoutMs = this.settings.renderTimeoutMs;
     const [included = LATE, alone = LATE] = await this.#inSlices(
       { call: { ...call, backlog: 'include' }, timeoutMs },
@@ -76,28 +83,32 @@ export class RenderQueue {
   }
 
   /** Queues jobs until the first render has ended. The others are part of its first job. */
-  async #inSlices(first: Render, ...others: readonly Render[]): Promise<readonly ReviewReply[]> {
+  async #inSlices(first: Render, ...others: readonly Render[]): Promise<readonly VersionedReply[]> {
     const { call } = first;
     const replies = await this.#inOneJob(call, [first, ...others]);
     let [reply = LATE] = replies;
+    const { since } = reply;
     while (reply.render.kind === 'paused') {
       call.entry.progress.session = reply.render.session;
       [reply = LATE] = await this.#inOneJob(call, [{ ...first, continues: true }]);
     }
-    return [reply, ...replies.slice(1)];
+    return [{ ...reply, since }, ...replies.slice(1)];
   }
 
-  async #inOneJob({ entry, signal }: QueuedReview, renders: readonly Render[]): Promise<readonly ReviewReply[]> {
+  async #inOneJob({ entry, signal }: QueuedReview, renders: readonly Render[]): Promise<readonly VersionedReply[]> {
     if (signal.aborted) return [];
-    let answer: (replies: Promise<readonly ReviewReply[]>) => void = () => undefined;
-    const asked = new Promise<readonly ReviewReply[]>((resolve) => (answer = resolve));
+    let answer: (replies: Promise<readonly VersionedReply[]>) => void = () => undefined;
+    const asked = new Promise<readonly VersionedReply[]>((resolve) => (answer = resolve));
     const job: RenderJob = {
       entry,
       // A render that waits for a URL or an object lets the next job start.
       send: () =>
         new Promise((resolve) => {
           const release = (): void => resolve();
-          const replies = Promise.all(renders.map((render) => this.#send(render, release)));
+          const since = this.concurrent.version;
+          const replies = Promise.all(
+            renders.map(async (render) => ({ ...(await this.#send(render, release)), since })),
+          );
           replies.then(release, release);
           answer(replies);
         }),

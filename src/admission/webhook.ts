@@ -1,6 +1,5 @@
 // The path of a review, from the request's body to the answer (docs/internals/architecture.md#admission).
 import type { RenderHandles } from '../render/host/render-handles.js';
-import type { ReviewReply } from '../render/protocol/messages.js';
 import type { Admission } from './admission.js';
 import { answerBody, complete } from './answer.js';
 import { classify, type ClassifyOptions } from './classify.js';
@@ -10,6 +9,7 @@ import { type ReviewTimes, withinDeadline } from './deadline.js';
 import { decodeReview } from './decode-review.js';
 import { onBacklog, unrendered } from './fault-verdicts.js';
 import { warningLines } from './messages.js';
+import type { VersionedReply } from './render-queue.js';
 import { onThreadLost, outcomeOf, verdictOf } from './render-verdict.js';
 import type { QueuedReview, ReviewRequest } from './review-queue.js';
 import { recordOf, type ReviewRecord } from './review-record.js';
@@ -74,14 +74,14 @@ async function judge(admission: Admission, call: QueuedReview): Promise<ReviewRe
     // 5. Render. A change that has nothing to do with the backlog does not wait for other tenants' changes.
     let reply = await renders.render(revision === undefined ? call : { ...call, backlog: 'compare' });
     if (revision !== undefined && reply.backlog !== undefined) {
-      const result = reply.backlog === 'undecided' ? undefined : await judgeOnBacklog(admission, call, ticket.start);
+      const result = reply.backlog === 'undecided' ? undefined : await judgeOnBacklog(admission, call);
       if (result !== undefined) return result;
       if (!(await withinDeadline(call, (signal) => backlog.waitFor(revision, signal)))) return onBacklog(call);
       reply = await renders.render(call);
     }
 
     // 6. Check, and add the change to the ledger if it is admitted without a fault.
-    return await check(admission, call, reply, ticket.start);
+    return await check(admission, call, reply);
   } catch (error) {
     return onThreadLost(admission, call, error, losses);
   } finally {
@@ -90,26 +90,17 @@ async function judge(admission: Admission, call: QueuedReview): Promise<ReviewRe
 }
 
 /** Repeats the review without the objects whose latent faults it meets. Each round leaves out at least one more. */
-async function check(
-  admission: Admission,
-  call: QueuedReview,
-  reply: ReviewReply,
-  since: number,
-): Promise<ReviewResult> {
+async function check(admission: Admission, call: QueuedReview, reply: VersionedReply): Promise<ReviewResult> {
   const result = await verdictOf(admission, call, reply);
-  if (result.exposed === undefined) return commit(admission, call, { render: reply.render, result, since });
+  if (result.exposed === undefined) return commit(admission, call, reply, result);
   const again = { ...call, leaveOut: [...(call.leaveOut ?? []), ...result.exposed] };
-  const next = await check(admission, again, await admission.renders.render(again), since);
+  const next = await check(admission, again, await admission.renders.render(again));
   const warnings = warningLines([...result.warnings, ...next.warnings]);
   return { ...next, warnings, checkerRuns: result.checkerRuns + next.checkerRuns };
 }
 
 /** For a change that is related to the backlog. Undefined if the verdict depends on what reconcile will quarantine. */
-async function judgeOnBacklog(
-  admission: Admission,
-  given: QueuedReview,
-  since: number,
-): Promise<ReviewResult | undefined> {
+async function judgeOnBacklog(admission: Admission, given: QueuedReview): Promise<ReviewResult | undefined> {
   const call: QueuedReview = { ...given, backlog: 'include' };
   const { included: reply, alone } = await admission.renders.renderOnBacklog(call);
   const passesAlone = async (): Promise<boolean> =>
@@ -117,7 +108,7 @@ async function judgeOnBacklog(
   if (reply.backlog === 'undecided') return undefined;
   // The review's own check would not see the text that it replaces, which reconcile may quarantine.
   if (reply.backlog === 'rewrites' && !(await passesAlone())) return undefined;
-  const result = await check(admission, call, reply, since);
+  const result = await check(admission, call, reply);
   const { kind, reason } = result.verdict;
   // The quarantine that excuses a fault is that of the accepted root.
   if (ALLOWED_FAULTY.has(reason) || (kind === 'denied' && reply.own !== undefined)) return undefined;

@@ -78,6 +78,18 @@ describe('concurrent creates of Ingresses', () => {
     expect(warnings.flat()).toEqual([]);
     expect(review).toHaveBeenCalledTimes(20);
   });
+
+  it("render once each if they have waited in the queue until a namespace's first claim was admitted", async () => {
+    const { host } = world.runtime;
+    const review = jest.spyOn(host, 'review').mockClear();
+    const admitted = Promise.withResolvers<void>();
+    const beforeRender = jest.spyOn(host, 'checksPrepared').mockResolvedValueOnce().mockReturnValue(admitted.promise);
+    const creates = Array.from({ length: 10 }, (_, i) => create('beta', `host-${i}.unclaimed`));
+    await Promise.race(creates).finally(() => admitted.resolve());
+    await Promise.all(creates);
+    beforeRender.mockRestore();
+    expect(review).toHaveBeenCalledTimes(10);
+  });
 });
 
 it('renders concurrent routes of one Gateway once each and shares their checks, although its status counts them', async () => {

@@ -1,6 +1,6 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 
-import { backendsConfig, component, renderConfig, site } from '../support/render-config.js';
+import { backendsConfig, component, output, renderConfig, site } from '../support/render-config.js';
 import { openRooted, type World } from '../support/runtime-world.js';
 import { byLine, ScriptedChecker, unavailable } from '../support/scripted-checker.js';
 import { post } from './posting.js';
@@ -88,4 +88,47 @@ it('a change that has nothing to do with the ledger is judged by one run', async
   const before = (world.runtime.checker as ScriptedChecker).runs;
   expect(await post(world, 'second', { line: 'second' })).toMatchObject({ allowed: true });
   expect((world.runtime.checker as ScriptedChecker).runs).toBe(before + 1);
+});
+
+describe('a publication that loses a new key to one admitted a moment ago', () => {
+  const PUBLISH = "<% shared.publish('words', item.spec.key, item.spec.line, { rank: item.metadata.name }); %>";
+  const LINES = "<%~ group('lines') %>\n";
+  const reader = (expression: string) => ({
+    components: [
+      component('reader', `backend z # <%= ${expression} %>\n`, { sources: ['zones'], consumes: ['claims'] }),
+    ],
+  });
+  const outputs = (...more: ReturnType<typeof output>[]) => ({ outputs: [output('haproxy.cfg', LINES), ...more] });
+  const directory = { ...output('files', ''), content: { from: 'cell', group: 'claims', cell: 'words' } } as const;
+
+  async function review({ components = [], ...parts }: Parameters<typeof renderConfig>[0] = {}) {
+    const publisher = component('site', PUBLISH, { group: 'claims' });
+    const config = backendsConfig({
+      ...parts,
+      components: [publisher, component('name', 'backend <%= item.metadata.name %>\n'), ...components],
+    });
+    const zone = { alias: 'zones', namespace: '', name: 'z', text: '{"metadata":{"name":"z"}}' };
+    const objects = [zone, site('old', { key: 'old', line: 'good' })];
+    world = await openRooted({ config, checker: new ScriptedChecker(), objects });
+    expect(await post(world, 'a', { key: 'new', line: 'good' })).toMatchObject({ allowed: true });
+    const renders = jest.spyOn(world.runtime.host, 'review');
+    const { reason } = await post(world, 'b', { key: 'new', line: 'refused' });
+    return { reason, renders: renders.mock.calls.length };
+  }
+
+  it.each([
+    ['select', reader("shared.select('claims', 'words', 'new') ?? ''"), 'ledger'],
+    ['selectValues', reader("shared.selectValues('claims', 'words').join(' ')"), 'ledger'],
+    ['selects', reader("shared.selects('claims', 'words', 'new', 'refused') ? 'refused' : ''"), 'ledger'],
+    ['count', reader("shared.count('claims', 'words')"), 'passed'],
+    ['exceeds', reader("shared.exceeds('claims', 'words', 1)"), 'passed'],
+    ['an output', outputs(output('words.txt', "<%= values('claims', 'words').join(' ') %>\n")), 'ledger'],
+    ['a directory', outputs(directory), 'ledger'],
+  ])('is also judged without that one, if %s reads the key', async (_, parts, reason) => {
+    expect(await review(parts)).toEqual({ reason, renders: 2 });
+  });
+
+  it('is rendered once if nothing reads the key', async () => {
+    expect(await review(reader("shared.select('claims', 'words', 'old')"))).toEqual({ reason: 'passed', renders: 1 });
+  });
 });

@@ -11,7 +11,7 @@ function openQueue() {
     review: (body) => new Promise((resolve) => requests.push({ body, resolve })),
     tell: jest.fn(),
   };
-  const queue = new RenderQueue(host, { own: () => [] }, { renderTimeoutMs: 1000 });
+  const queue = new RenderQueue(host, { own: () => [] }, { version: 0 }, { renderTimeoutMs: 1000 });
 
   async function startReview(user) {
     const deadline = performance.now() + 60_000;

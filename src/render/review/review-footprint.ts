@@ -1,3 +1,4 @@
+import type { Contribution } from '../effects/contribution.js';
 import { backendsOf, profilesOf } from '../stages/instance-result.js';
 import { backendKey, parseInputKey, profileKey, rankingKey, selectKey } from '../protocol/keys.js';
 import type { InputAccess } from '../protocol/messages.js';
@@ -22,13 +23,16 @@ function onlySetsStatus({ instance, before, after }: ChangedInstance): boolean {
   );
 }
 
+/** Whether the ranking of a publication's key counts as a read. */
+type RankingFilter = (group: string, publication: Contribution) => boolean;
+
 /**
  * Every input that its executed instances have read, and those that its publications and declarations compete for. A large
  * change has so many that a search should stop at its first match.
  */
-export function* readsOfReview(session: RenderSession): Generator<string> {
+export function* readsOfReview(session: RenderSession, counts: RankingFilter = () => true): Generator<string> {
   for (const key of session.executedKeys) yield* readsOfInstance(session, key);
-  yield* contestedInputs(session);
+  yield* contestedInputs(session, counts);
 }
 
 function readsOfInstance(session: RenderSession, key: string): readonly string[] {
@@ -47,11 +51,12 @@ export function accessOf(session: RenderSession): InputAccess | undefined {
 }
 
 /** The publications whose winner changed, and the rankings, backends and profiles that the changed instances compete for. */
-function* contestedInputs(session: RenderSession): Generator<string> {
+function* contestedInputs(session: RenderSession, counts: RankingFilter): Generator<string> {
   for (const { group, cell, key } of session.winnerChanges) yield selectKey(group, cell, key);
   for (const { instance, after } of session.changed.values()) {
     if (after === undefined) continue;
-    for (const { cell, key } of after.publications) yield rankingKey(instance.spec.group, cell, key);
+    const { group } = instance.spec;
+    for (const one of after.publications) if (counts(group, one)) yield rankingKey(group, one.cell, one.key);
     yield* backendsOf(after).map(backendKey);
     yield* profilesOf(after).map(profileKey);
   }
