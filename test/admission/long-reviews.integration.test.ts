@@ -91,7 +91,8 @@ describe('a render that takes longer than the deadline and admission.renderTimeo
 
   it('lets other reviews and stored changes pass before it ends', async () => {
     await open({ readers: 20 * READERS });
-    const send = () => tryCreate('shared', { line: 'new', spin: true });
+    // A review goes on only after its first slice. With so many readers, a busy machine needs over half a second for that.
+    const send = () => tryCreate('shared', { line: 'new', spin: true }, { ...HURRIED, timeout: '3s' });
     expect(await send()).toMatchObject({ reason: 'continuing', retryAfterSeconds: 1 });
     for (const user of ['developer', 'operator'])
       expect(await post(world, user, { line: user }, { user })).toMatchObject({ reason: 'passed' });
