@@ -52,8 +52,11 @@ async function fullProxyRows(): Promise<Row[]> {
     const probes: Outcome[] = [];
     const requests: Outcome[] = [];
     const neighbors: Outcome[] = [];
+    let open = 0;
     const sample = async (path: string | undefined): Promise<void> => {
-      if (path !== undefined) neighbors.push(await failureOf(HTTP_PORT, '/v0/page', false, placeOf(NEIGHBOR).host));
+      // Silent clients time out after 10 seconds, so the proxy need not be full at the end.
+      if (path === undefined) open = Math.max(open, await openConnections());
+      else neighbors.push(await failureOf(HTTP_PORT, '/v0/page', false, placeOf(NEIGHBOR).host));
       probes.push(await failureOf(STATUS_PORT, '/healthz', false));
       requests.push(await failureOf(HTTP_PORT, '/v0', connected));
     };
@@ -64,9 +67,7 @@ async function fullProxyRows(): Promise<Row[]> {
       }
       for (const end = performance.now() + HOLD_MS; performance.now() < end; await setTimeout(500)) await sample(path);
     }
-    const metrics = await (await fetch(`http://127.0.0.1:${STATUS_PORT}/metrics?scope=global`)).text();
-    const open = Number(/^haproxy_process_current_connections (\d+)/m.exec(metrics)?.[1]);
-    if (!(open >= CLIENT_LIMIT)) throw new Error(`the proxy is not full: it has ${open} connections`);
+    if (!(open >= CLIENT_LIMIT)) throw new Error(`the proxy is not full: it had at most ${open} connections`);
     const share = proxy.peakShare();
     return [
       failureRow('overload-failed-probes', probes, 'probes', `at ${open} connections`),
@@ -79,6 +80,11 @@ async function fullProxyRows(): Promise<Row[]> {
     for (const client of clients) client.destroy();
     pods.close().closeAllConnections();
   }
+}
+
+async function openConnections(): Promise<number> {
+  const metrics = await (await fetch(`http://127.0.0.1:${STATUS_PORT}/metrics?scope=global`)).text();
+  return Number(/^haproxy_process_current_connections (\d+)/m.exec(metrics)?.[1]);
 }
 
 function failureRow(name: string, outcomes: readonly Outcome[], unit: string, what: string): Row {
