@@ -27,18 +27,19 @@ export function planCheck(base: ScopeIndex, outputs: Outputs, hasRawLines = fals
   if (before.tlsSettings.common !== after.tlsSettings.common) return { scope: 'full', reason: 'tls-settings' };
 
   const changed = new Set([...changes.removed, ...changes.added].map(({ id }) => id));
+  const exposed = [...before.exposedProfiles, ...after.exposedProfiles];
+  const editsShared =
+    exposed.some(({ id }) => changed.has(id)) ||
+    changes.removed.some(({ id }) => base.shared.has(id)) ||
+    changes.added.some(({ id }) => index.shared.has(id));
   const selection = new Selection(base, index);
-  selection.addAffected(changes);
+  // Names lead only to units of the main file, which is then checked whole. Following them could parse all of it.
+  selection.addAffected(changes, { followsNames: !editsShared });
   selection.add(after.shared);
   selection.add(after.exposedProfiles);
   selection.addDependencies();
 
-  const changesShared =
-    [...before.exposedProfiles, ...after.exposedProfiles].some(
-      ({ id }) => changed.has(id) || selection.affectedProfiles.has(id),
-    ) ||
-    changes.removed.some(({ id }) => base.shared.has(id)) ||
-    changes.added.some(({ id }) => index.shared.has(id));
+  const changesShared = editsShared || exposed.some(({ id }) => selection.affectedProfiles.has(id));
   const needsText = after.needsText ?? before.needsText;
   const { descriptors, httpClientUsers } = index.totals;
   if (changesShared) return widenToText(selection, 'shared-section');

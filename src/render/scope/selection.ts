@@ -31,7 +31,7 @@ export class Selection {
   }
 
   /** Adds the changed units and, transitively, the units that depend on their old or new content. */
-  addAffected({ removed, added }: UnitChanges): void {
+  addAffected({ removed, added }: UnitChanges, { followsNames }: { readonly followsNames: boolean }): void {
     const { index } = this;
     const names = new Set<string>();
     const files = new Set([...removed, ...added].map(fileOf));
@@ -66,6 +66,7 @@ export class Selection {
         }
       }
     }
+    if (!followsNames) return;
     // The loop also visits the names that `affect` adds.
     for (const name of names) {
       this.reachesUnknown ||= index.has('mentions', name);

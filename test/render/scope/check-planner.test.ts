@@ -1,8 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { type CheckSettings, type OutputKind, USUAL_COMMAND } from '../../../src/config/render-config.js';
 import { type ChunkTree, treeOf } from '../../../src/render/output/chunk-tree.js';
 import { type Outputs, type OutputTree, textPiece } from '../../../src/render/output/output-tree.js';
 import { CheckPlanner } from '../../../src/render/scope/check-planner.js';
+import { ScopeIndex } from '../../../src/render/scope/scope-index.js';
 import { output, renderConfig } from '../../support/render-config.js';
 
 /** Chunks by `group:key`, and the template's own text as `head`. */
@@ -203,6 +204,19 @@ describe('widening', () => {
   it('keeps the certificate of an unchanged server in a check of the text', () => {
     const plan = planned(backend('b', 'server s :1 ssl crt certs/c.pem'), backend('a', 'future'));
     expect(plan).toMatchObject({ scope: 'text', entries: 'a', certificates: 'a.pem c.pem' });
+  });
+
+  it('does not parse the backends that refer to a changed shared section', () => {
+    const tracking = 'http-request track-sc0 src table web';
+    const factsOf = jest.spyOn(ScopeIndex.prototype, 'factsOf');
+    const plan = planned(
+      { ...backend('a', tracking), ...backend('b', 'server s :1 ssl crt certs/c.pem') },
+      { head: `${HEAD}  timeout client 1s\n` },
+    );
+    const parsed = factsOf.mock.calls.map(([{ text }]) => text);
+    factsOf.mockRestore();
+    expect(plan).toMatchObject({ scope: 'text', backends: 'abc', certificates: 'a.pem c.pem' });
+    expect(parsed.filter((text) => text.includes(tracking))).toEqual([]);
   });
 
   it('checks the text for raw lines', () => {
