@@ -10,6 +10,7 @@ import { failuresOf, medianMs, statusesOf } from './load.js';
 import { besideWrites, otherUser, reasonsSince } from './other-user.js';
 
 const ROUTES = 10_000;
+const MAX_APPLIES = 2;
 const PAUSE_MS = 20_000;
 const ENDPOINT_INTERVAL_MS = 1_000;
 
@@ -38,13 +39,12 @@ async function listenerRows(cluster: LiveCluster): Promise<readonly Row[]> {
   for (const [at, { name }] of LISTENERS.entries()) {
     await sleep(PAUSE_MS);
     const logged = cluster.server.log.lines.length;
-    const applied = cluster.plane.kubectlAside(['apply', '-f', '-'], gatewayWith(LISTENERS.slice(0, at + 1)));
-    const { result, seconds, writes } = await besideWrites(other, applied);
-    const error = result.code === 0 ? '' : result.text.slice(-500);
-    const outcome = `${seconds.toFixed(1)} s; ${reasonsSince(cluster, logged)} ${error}`;
+    const applied = applyUntilAdmitted(cluster, gatewayWith(LISTENERS.slice(0, at + 1)));
+    const { result: errors, seconds, writes } = await besideWrites(other, applied);
+    const outcome = `${seconds.toFixed(1)} s; ${reasonsSince(cluster, logged)} ${errors.at(-1) ?? ''}`;
     const others = `${statusesOf(writes)}; median ${medianMs(writes).toFixed(0)} ms`;
     rows.push(
-      atMost(`gateway-${name}-failed`, Number(result.code !== 0), 0, 'applies', outcome),
+      atMost(`gateway-${name}-failed`, errors.length, 0, 'applies', outcome),
       atMost(`gateway-${name}-other-failed`, failuresOf(writes), 0, 'writes', others),
     );
   }
@@ -52,6 +52,17 @@ async function listenerRows(cluster: LiveCluster): Promise<readonly Row[]> {
   await churn;
   other.close();
   return rows;
+}
+
+/** Applies again, as the message of a long review advises. Returns the errors. */
+async function applyUntilAdmitted({ plane }: LiveCluster, manifest: string): Promise<readonly string[]> {
+  const errors: string[] = [];
+  while (errors.length < MAX_APPLIES) {
+    const { code, text } = await plane.kubectlAside(['apply', '-f', '-'], manifest);
+    if (code === 0) break;
+    errors.push(text.slice(-500));
+  }
+  return errors;
 }
 
 function gatewayWith(added: readonly Manifest[]): string {
