@@ -10,6 +10,8 @@ import { ALLOWED_FAULTY, type ReviewResult } from './verdict.js';
 
 /** Keeps a steady stream of related changes from starving a review. */
 const MAX_RERENDERS = 3;
+/** On a busy server, a render can take this many times as long as the one before it. */
+const RENDER_TIME_MARGIN = 3;
 
 /** Nothing may be awaited between the test for staleness and `admit`, or two reviews could miss each other. */
 export async function commit(
@@ -40,6 +42,7 @@ async function rerender(
   const { reviewed } = call;
   // The warnings of such a review take so long that more changes would arrive meanwhile, and it would miss each deadline.
   const outcomeOnly = call.entry.progress.hasMissedDeadline && call.entry.progress.isLong;
+  const startedAt = performance.now();
   const { render, related, since } = await admission.renders.render({ ...call, outcomeOnly });
   if (render.kind === 'late') return { ...result, verdict: TOO_LATE };
   if (render.kind !== 'rendered')
@@ -52,9 +55,18 @@ async function rerender(
     executed: result.executed + render.executed,
     phasesMs: { ...result.phasesMs, render: result.phasesMs.render + render.renderMs },
   };
-  const isFinal = attempt === MAX_RERENDERS || !admission.concurrent.isStale(render.access, since);
+  const isFinal =
+    attempt === MAX_RERENDERS ||
+    (outcomeOnly && !hasTimeForAnother(call, startedAt)) ||
+    !admission.concurrent.isStale(render.access, since);
   if (isFinal) admit(admission, call, render, result);
   return isFinal ? revised : rerender(admission, call, revised, attempt + 1);
+}
+
+/** Any admitted change makes a long review stale. If its renders took it past the deadline, they would do so at each retry. */
+function hasTimeForAnother({ deadline }: QueuedReview, startedAt: number): boolean {
+  const now = performance.now();
+  return deadline - now > RENDER_TIME_MARGIN * (now - startedAt);
 }
 
 function admit(
