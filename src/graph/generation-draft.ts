@@ -1,5 +1,5 @@
 import type { FreeId, Generation, GraphNode, NodeId } from './generation.js';
-import { EMPTY_IDS, settled } from './id-set.js';
+import { copyOf, EMPTY_IDS } from './id-set.js';
 
 export const COMMITTED = 'graph: the session has been committed, its nodes are shared';
 export const NO_EDGES: readonly NodeId[] = [];
@@ -55,7 +55,8 @@ export class GenerationDraft {
     if (this.#isCommitted) throw new Error(COMMITTED);
     const held = this.#own(id);
     if (held !== undefined) return held;
-    const own = { ...this.node(id) };
+    const node = this.node(id);
+    const own = { ...node, observers: copyOf(node.observers) };
     this.write(id, own);
     return own;
   }
@@ -92,7 +93,6 @@ export class GenerationDraft {
   toGeneration(): Generation {
     const { base } = this;
     this.#isCommitted = true;
-    for (const [, node] of this.#all()) if (node !== undefined) node.observers = settled(node.observers);
     return {
       number: base.number + 1,
       nodes: base.nodes.with(this.#all()),

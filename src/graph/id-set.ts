@@ -1,42 +1,55 @@
-import { Set as ImmutableSet } from 'immutable';
+import sortedBTree from 'sorted-btree';
+
+/** sorted-btree is CommonJS: its class arrives as the default of the default. */
+const BTree = sortedBTree.default;
+type IdTree = InstanceType<typeof BTree<number, undefined>>;
 
 /**
- * A persistent set of node numbers. Nearly all nodes have a handful of observers, and a frozen array of eight is
- * smaller and faster than any tree; a list that thousands observe must not be copied whole for one more.
+ * A set of node numbers. Nearly all nodes have a handful of observers, for which an array is smallest and fastest. A list that
+ * thousands observe must not be copied whole for one more. A B-tree takes a tenth of the memory of a hash trie for those.
  */
-export type IdSet = readonly number[] | ImmutableSet<number>;
+export type IdSet = readonly number[] | IdTree;
 
 const LARGEST_ARRAY = 8;
 
 export const EMPTY_IDS: IdSet = Object.freeze([]);
 
+/** Takes constant time. `withId` and `withoutId` change a tree in place, so a generation's set has to be copied first. */
+export function copyOf(ids: IdSet): IdSet {
+  return ids instanceof BTree ? ids.clone() : ids;
+}
+
 export function withId(ids: IdSet, id: number): IdSet {
-  if (ImmutableSet.isSet(ids)) return ids.add(id);
+  if (ids instanceof BTree) {
+    ids.set(id, undefined);
+    return ids;
+  }
   if (ids.includes(id)) return ids;
   // A spread would leave room for 16 more.
-  return ids.length < LARGEST_ARRAY ? ids.concat(id) : ImmutableSet([...ids, id]);
+  const more = ids.concat(id);
+  return more.length <= LARGEST_ARRAY ? more : treeOf(more);
 }
 
-/** A large set that `withId` and `withoutId` change in place until it is settled: for one that many are added to in a row. */
-export function unsettled(ids: IdSet): IdSet {
-  return ImmutableSet.isSet(ids) ? ids.asMutable() : ids;
+function treeOf(ids: readonly number[]): IdTree {
+  const entries = ids.map((id): [number, undefined] => [id, undefined]);
+  return new BTree(entries, ascending);
 }
 
-export function settled(ids: IdSet): IdSet {
-  return ImmutableSet.isSet(ids) ? ids.asImmutable() : ids;
+function ascending(left: number, right: number): number {
+  return left - right;
 }
 
 export function withoutId(ids: IdSet, id: number): IdSet {
-  if (!ImmutableSet.isSet(ids)) return ids.includes(id) ? ids.filter((held) => held !== id) : ids;
-  const smaller = ids.delete(id);
-  return smaller.size < LARGEST_ARRAY / 2 ? [...smaller] : smaller;
+  if (!(ids instanceof BTree)) return ids.includes(id) ? ids.filter((held) => held !== id) : ids;
+  ids.delete(id);
+  return ids.size < LARGEST_ARRAY / 2 ? ids.keysArray() : ids;
 }
 
-/** In ascending order, because nodes that were created in a row are adjacent and are usually needed in that order. */
-export function inOrder(ids: IdSet): Iterable<number> {
-  return ImmutableSet.isSet(ids) ? Uint32Array.from(ids).sort() : ids;
+/** A tree is in ascending order. Nodes that were created in a row are adjacent, and are usually needed in that order. */
+export function inOrder(ids: IdSet): readonly number[] {
+  return ids instanceof BTree ? ids.keysArray() : ids;
 }
 
 export function sizeOf(ids: IdSet): number {
-  return ImmutableSet.isSet(ids) ? ids.size : ids.length;
+  return ids instanceof BTree ? ids.size : ids.length;
 }

@@ -1,5 +1,5 @@
 import { FrameRecorder, type Reader } from './frame-recorder.js';
-import { EMPTY_IDS, type IdSet, inOrder, sizeOf, unsettled, withId, withoutId } from './id-set.js';
+import { copyOf, EMPTY_IDS, type IdSet, inOrder, sizeOf, withId, withoutId } from './id-set.js';
 import { deferredGeneration, type Generation, type GraphNode, type NodeId } from './generation.js';
 import { COMMITTED, GenerationDraft, NO_EDGES } from './generation-draft.js';
 import { NotedRuns } from './noted-runs.js';
@@ -226,7 +226,7 @@ export class GraphSession {
       return { value: kept, before: kept, outcome: 'executed', changed: false };
     }
     // Read again: the query's own evaluation may have added observers.
-    const observers = this.#draft.find(id)?.observers ?? EMPTY_IDS;
+    const observers = copyOf(this.#draft.find(id)?.observers ?? EMPTY_IDS);
     const root = before?.root ?? this.#running.length === 0;
     this.#draft.write(id, { key, kind: 'query', root, frame: edges, observers, value: kept });
     if (!root && sizeOf(observers) === 0) this.#orphans.push(id);
@@ -288,7 +288,7 @@ export class GraphSession {
 
   #observe(dependency: NodeId, observer: NodeId, onlyObserver: IdSet): void {
     const node = this.#draft.own(dependency);
-    node.observers = sizeOf(node.observers) === 0 ? onlyObserver : unsettled(withId(node.observers, observer));
+    node.observers = sizeOf(node.observers) === 0 ? onlyObserver : withId(node.observers, observer);
   }
 
   #unobserve(dependency: NodeId, observer: NodeId): void {

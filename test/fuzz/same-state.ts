@@ -1,4 +1,5 @@
 import type { Generation, GraphNode } from '../../src/graph/generation.js';
+import { inOrder } from '../../src/graph/id-set.js';
 import { freeIds } from '../graph/audit.js';
 import type { ChunkTree } from '../../src/render/output/chunk-tree.js';
 import type { ContributionIndex } from '../../src/render/effects/contribution-index.js';
@@ -45,7 +46,14 @@ export function printable(text: string | undefined): string {
 function graphOf({ ids, nodes }: Generation): Map<string, string> {
   const keyOf = (id: number): string => nodes.get(id)?.key ?? `missing node ${id}`;
   const describe = (node: GraphNode | undefined): string =>
-    JSON.stringify([node?.kind, node?.frame.map(keyOf), [...(node?.observers ?? [])].map(keyOf).sort(), node?.value]);
+    JSON.stringify([
+      node?.kind,
+      node?.frame.map(keyOf),
+      inOrder(node?.observers ?? [])
+        .map(keyOf)
+        .sort(),
+      node?.value,
+    ]);
   return new Map([...ids].map(([key, id]) => [key, describe(nodes.get(id))]));
 }
 

@@ -1,4 +1,5 @@
 import type { Generation, GraphNode } from '../../src/graph/generation.js';
+import { inOrder } from '../../src/graph/id-set.js';
 
 /**
  * What is wrong with a committed graph, whatever it computes; undefined when nothing is: edges are known at both ends, every
@@ -26,9 +27,9 @@ function auditNode(
   id: number,
   nodeOf: (id: number) => GraphNode | undefined,
 ): string | undefined {
-  const seen = [...observers];
+  const seen = inOrder(observers);
   if (!root && seen.length === 0) return 'is an orphan';
-  const blind = frame.find((dependency) => ![...(nodeOf(dependency)?.observers ?? [])].includes(id));
+  const blind = frame.find((dependency) => !inOrder(nodeOf(dependency)?.observers ?? []).includes(id));
   if (blind !== undefined) return `depends on ${nodeOf(blind)?.key ?? 'a retired node'}, which does not know`;
   const stranger = seen.find((observer) => nodeOf(observer)?.frame.includes(id) !== true);
   return stranger === undefined

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { EMPTY_GENERATION, type Generation, nodeByKey, nodeCount } from '../../src/graph/generation.js';
+import { inOrder } from '../../src/graph/id-set.js';
 import { GraphSession, type Reader } from '../../src/graph/session.js';
 
 type Compute = (reader: Reader) => unknown;
@@ -337,6 +338,25 @@ describe('a query that depends on itself', () => {
 });
 
 describe('a session that is dropped', () => {
+  it.each(['x', 'shared'])('leaves the thousands of observers of %s as they were', (key) => {
+    const names = Array.from({ length: 4_000 }, (_, at) => `reader ${at}`);
+    const read = (reader) => [reader.input('x'), reader.query('shared')].length;
+    const queries = { shared: constant('y', 1), ...Object.fromEntries(names.map((name) => [name, read])) };
+    const base = committed(queries, ...names.slice(0, 3_000));
+    const observersIn = (generation) => inOrder(nodeByKey(generation, key).observers);
+    const before = observersIn(base);
+
+    const { session } = sessionOf(queries, base);
+    session.touch('y');
+    session.evaluate('shared');
+    for (const name of names) session.evaluate(name);
+    for (const name of names.slice(0, 3_000).filter((_, at) => at % 3 !== 0)) session.retire(name);
+
+    expect(observersIn(session.toGeneration())).toHaveLength(2_000);
+    expect(before).toHaveLength(3_000);
+    expect(observersIn(base)).toEqual(before);
+  });
+
   it('leaves the generation as it was, whatever it did', () => {
     const queries = { a: constant('x', 1), b: constant('x', 2) };
     const base = committed(queries, 'a', 'b');

@@ -1,5 +1,6 @@
 import type { ComponentSpec } from '../../config/render-config.js';
 import { type Generation, nodeByKey } from '../../graph/generation.js';
+import { inOrder } from '../../graph/id-set.js';
 import { SEPARATOR } from '../../store/snapshot.js';
 import { type ChunkTree, linesBefore, ownerOf } from './chunk-tree.js';
 import type { Contribution } from '../effects/contribution.js';
@@ -84,7 +85,7 @@ function instanceOf(state: RenderState, component: ComponentSpec, ref: ObjectRef
 /** The instances of other objects that read the input. */
 function readersOf(generation: Generation, input: string, own: ReadonlySet<string>): readonly Reader[] {
   const observers = nodeByKey(generation, input)?.observers ?? [];
-  return [...observers]
+  return inOrder(observers)
     .map((id) => generation.nodes.get(id)?.key ?? '')
     .filter((key) => key !== '' && !own.has(key) && isInstanceKey(key))
     .sort()

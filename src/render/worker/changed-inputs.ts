@@ -1,4 +1,5 @@
 import { nodeByKey } from '../../graph/generation.js';
+import { inOrder } from '../../graph/id-set.js';
 import type { StoreChange } from '../../store/object-store.js';
 import { inputsOfChange, rawAlias } from '../protocol/keys.js';
 import type { RenderPlan } from '../session/plan.js';
@@ -28,7 +29,7 @@ export function reachesReadersOf(keys: readonly string[], changed: ReadonlySet<s
     (generation.nodes.get(reader)?.frame ?? []).map((id) => generation.nodes.get(id)?.key ?? '');
   return keys.some(
     (key) =>
-      [...(nodeByKey(generation, key)?.observers ?? [])].some((reader) => frameOf(reader).some(isChanged)) ||
+      inOrder(nodeByKey(generation, key)?.observers ?? []).some((reader) => frameOf(reader).some(isChanged)) ||
       [...outputRuns.values()].some(({ reads }) => reads.includes(key) && reads.some(isChanged)),
   );
 }

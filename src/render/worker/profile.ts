@@ -1,6 +1,6 @@
 import { getEnvironmentData } from 'node:worker_threads';
 import { EMPTY_GENERATION, type Generation } from '../../graph/generation.js';
-import { sizeOf } from '../../graph/id-set.js';
+import { inOrder, sizeOf } from '../../graph/id-set.js';
 import { collectGarbage } from '../../util/heap-tuning.js';
 import { describeInput, isInstanceKey, parseInputKey, parseInstanceKey } from '../protocol/keys.js';
 import { type GraphProfile, type ProfileApi, type SharedRead, TIMES_COMPONENTS } from '../protocol/profile.js';
@@ -74,7 +74,8 @@ function* findSharedReads({ ids, nodes }: Generation, totals: ReadonlyMap<string
     if (node?.kind !== 'input' || sizeOf(node.observers) < MIN_READERS) continue;
     if (SETTINGS.has(parseInputKey(key)[0] ?? '')) continue;
     const counts = new Map<string, number>();
-    for (const observer of node.observers) add(counts, parseInstanceKey(nodes.get(observer)?.key ?? '').component, 1);
+    for (const observer of inOrder(node.observers))
+      add(counts, parseInstanceKey(nodes.get(observer)?.key ?? '').component, 1);
     for (const [component, readers] of counts) {
       const instances = totals.get(component);
       if (instances !== undefined && readers >= Math.max(MIN_READERS, instances * MIN_SHARE))
