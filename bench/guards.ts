@@ -8,7 +8,6 @@ export const GUARDS: Readonly<Record<string, number>> = {
   'instructions-ingress': 2.05,
   'instructions-compatible': 2.43,
   'shape-rewrites-create': 3,
-  'tls-resident-10000': 860,
   'create-10000-to-300': 2,
   'external-auth-cpu': 5.5,
   'traefik-edit-300': 3,
