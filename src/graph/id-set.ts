@@ -6,7 +6,7 @@ type IdTree = InstanceType<typeof BTree<number, undefined>>;
 
 /**
  * A set of node numbers. Nearly all nodes have a handful of observers, for which an array is smallest and fastest. A list that
- * thousands observe must not be copied whole for one more. A B-tree takes a tenth of the memory of a hash trie for those.
+ * thousands observe must not be copied whole for one more. For those, a B-tree takes far less memory than a hash trie.
  */
 export type IdSet = readonly number[] | IdTree;
 
